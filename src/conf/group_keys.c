@@ -40,9 +40,16 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 		".Ql quorumctl group stop ."},
 	[QD_KEY_FAILBACK] = {"failback", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"never, immediately, or hours of the day as in 22-6", "never",
-		"When the group moves back to a preferred owner that has returned or has been resumed.\n"
+		"When the group moves back to its best available owner, after that has returned or has been resumed.\n"
 		"A move by hand cancels that.\n.Li 22-6\n"
 		"means from 22:00 to 6:00 by the leader's clock."},
+	[QD_KEY_START_AT] = {"start_at", QD_VALUE_OTHER, 0, 0, 0, 0,
+		"wait or challenge", "wait",
+		"When the group starts after the loss of its node.\n.Cm wait :\nwhen that node has had its time to stop it.\n"
+		".Cm challenge :\n2 s sooner with the default times.\n"
+		"The group must be suspendable and have no constraint, and all its resources except addresses must need an\n"
+		".Ql ocf:quorumd:disk .\nThe price: a node that hangs may answer or send beside the new owner until its watchdog "
+		"fires.\nIts writes are fenced.\nA copy that cannot be suspended when its lease ends is killed at once."},
 	[QD_KEY_PRIORITY] = {"priority", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"high, medium, low, or a number from 1 to 9999", "medium",
 		"Which group wins when constraints leave no node for all: the higher number.\n"

@@ -315,6 +315,8 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 		return add_word(y, g->wanted != 0 ? "online" : "offline", g->wanted != 0);
 	if (key == QD_KEY_FAILBACK)
 		return add_hours(y, g->failback);
+	if (key == QD_KEY_START_AT)
+		return add_word(y, g->at_challenge != 0 ? "challenge" : "wait", g->at_challenge == 0);
 	if (key == QD_KEY_PRIORITY)
 		return add_priority(y, g->priority);
 	if (key == QD_KEY_RANDOM_SEED)

@@ -114,7 +114,7 @@ struct qd_leader {
 	struct qd_mono next_round;
 	struct qd_mono repeat_at;    /* of this round's PROOF, to those who may have missed a part of it */
 	struct qd_mono stable_since; /* members, votes and tiebreaker are unchanged since then */
-	struct qd_mono leaving_poll; /* the next check for leaving members */
+	struct qd_mono leaving_poll; /* the next check for leaving members; QD_NEVER: none leaves */
 	struct qd_mono free_at;	     /* unfenced work may start; QD_NEVER: not known yet */
 	bool change_open;	     /* a configuration change is not done everywhere yet */
 	bool change_operator;	     /* an operator waits for its result */

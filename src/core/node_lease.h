@@ -32,7 +32,17 @@ struct qd_node_lease {
 	bool out;	     /* what runs here is unknown: nothing starts */
 	struct qd_mono superseded_at; /* no lease, and from then on others have its work; 0: not known */
 	struct qd_mono free_at;	      /* leads: all nodes outside have stopped; QD_NEVER: not known yet */
+	struct qd_span stop_time;     /* so long before that, all their leases have ended a slack ago */
 };
+
+/* Leads: what nodes outside could suspend is suspended. */
+static inline struct qd_mono qd_node_lease_challenged_at(const struct qd_node_lease *lease)
+{
+	if (qd_mono_is_never(lease->free_at) || lease->awaits)
+		return lease->free_at;
+	const uint64_t stop_ns = (uint64_t)lease->stop_time.ns;
+	return (struct qd_mono){lease->free_at.ns > stop_ns ? lease->free_at.ns - stop_ns : 0};
+}
 
 struct qd_node;
 struct qd_cluster;

@@ -155,6 +155,9 @@
 	X(LEAVER_HANDS_OVER, "M.8", "a leader without a vote leaves the sets before its hand-over")          \
 	X(LEAVER_WAITS, "M.8", "a node leaves before the others are quorate without it")                     \
 	X(LEAVER_RENEWS, "M.8", "a leader that leaves stops renewing the witness while something runs")      \
+	X(ALL_LEAVE_HEARD, "M.8", "of nodes that are shut down together, the last one keeps all votes")      \
+	X(ALL_LEAVE_TOGETHER, "M.8",                                                                         \
+	  "of nodes that are shut down together, one with a slow stop makes a view alone")                   \
 	X(VOTES_STAY, "M.8", "a node leaves while the stop of another one needs its vote")                   \
 	X(UNFIT_HANDS_OVER, "M.8", "a leader that cannot use the configuration keeps leading")               \
 	X(UNFIT_LAST, "M.3", "a node that cannot use the configuration proposes before those that can")      \
@@ -197,6 +200,13 @@
 	X(LACK_UNSEEN, "G.19", "a probe that has missed an outage makes its node the better one")            \
 	X(LACK_UNPROBED, "G.19", "a node that has not probed yet counts as better off")                      \
 	X(PLACE_UNDOUBTED, "G.19", "a start is tried on a node whose probe has said no")                     \
+	X(CHALLENGE_REACHED, "G.27",                                                                         \
+	  "a group starts at the challenge before its last owner's lease has ended")                         \
+	X(CHALLENGE_KEYED, "G.27", "a group starts at the challenge although no disk fences it")             \
+	X(CHALLENGE_HURRIES, "G.27",                                                                         \
+	  "a group that its next owner starts at the challenge takes its time to stop")                      \
+	X(CHALLENGE_BREAKS, "G.27", "a group resumes after another node has started it at the challenge")    \
+	X(FAILBACK_BEST, "G.20", "a move by hand is undone by the reboot of a third node")                   \
 	X(MEMORY_EVICTS, "G.19", "a group stays on a node that has run out of memory")                       \
 	X(MEMORY_LASTS, "G.19", "a group moves when its node is short of memory for a moment")               \
 	X(MEMORY_ALL_USED, "G.19", "a group moves because some cgroup has reached its own limit")            \

@@ -231,8 +231,6 @@ void qd_failover_timer_failed(struct qd_failover_timer *timer, const struct qd_t
 				 .node = start->start_record.node,
 				 .token = start->run_token,
 				 .reason.move_reason = {QD_MOVE_REASON_FAILED, resource}};
-	if (!start->ordered) /* it was on its way down for another reason */
-		return;
 	memcpy(d.reason.text, message, strnlen(message, sizeof d.reason.text - 1));
 	qd_history_departed(timer->history, &d);
 }

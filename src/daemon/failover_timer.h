@@ -57,7 +57,7 @@ void qd_failover_timer_group(struct qd_failover_timer *timer, struct qd_timed_st
 void qd_failover_timer_resource(struct qd_failover_timer *timer, struct qd_timed_start *start,
 				uint32_t resource, enum qd_resource_state state, struct qd_mono now);
 
-/* Before the core's step: the runner has given the group up, because that resource failed with this message. 0 and
+/* Before the core's step: the runner has given the group up or evicts it, because that resource failed with this message. 0 and
  * "": unknown. */
 void qd_failover_timer_failed(struct qd_failover_timer *timer, const struct qd_timed_start *start,
 			      uint32_t resource, const char *message);

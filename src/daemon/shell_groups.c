@@ -229,10 +229,13 @@ static void note_failure(struct qd_shell_groups *g, const struct qd_group_report
 			 const struct qd_runner_message *m)
 {
 	const struct qd_runner_group *r = &m->group;
-	if (r->is != QD_GROUP_IS_FAILED || m->turn < qd_groups_find(&g->groups, r->id)->turn)
+	const bool is_evicted = r->reason == QD_REASON_EVICTED;
+	if ((r->is != QD_GROUP_IS_FAILED && !is_evicted) || m->turn < qd_groups_find(&g->groups, r->id)->turn)
+		return;
+	if (!t->start.ordered && !is_evicted) /* it was on its way down for another reason */
 		return;
 	const char *name = culprit_name(g, r);
-	if (name == NULL || r->states[r->culprit] != QD_RESOURCE_FAILED) {
+	if (name == NULL || (r->states[r->culprit] != QD_RESOURCE_FAILED && !is_evicted)) {
 		qd_failover_timer_failed(&g->failover_timer, &t->start, 0, "");
 		return;
 	}

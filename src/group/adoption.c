@@ -17,8 +17,7 @@ static void move(struct qd_group_slot *s, enum qd_adoption to)
 	s->adoption = to;
 }
 
-void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev,
-			 struct qd_mono now)
+void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev)
 {
 	const uint64_t token = ev->u.group_is.token;
 	if (!qd_group_is_reported(s)) {
@@ -32,11 +31,8 @@ void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const str
 	/* Breaks are counted from the view that this start began with. The earlier one may have seen one before that. It may
 	 * also have accepted a later view, which did not reach the store. */
 	const uint64_t epoch = ev->u.group_is.epoch;
-	const bool is_of_last_view =
-		(epoch >= g->first_epoch && epoch <= g->first_promise) || !QD_RULE(ADOPT_EPOCH);
-	/* After the old lease, a node whose table has lacked the group may have said that it does not run it. */
 	const bool continues =
-		is_of_last_view && (qd_mono_before(now, g->old_lease_end) || !QD_RULE(ADOPT_IN_TIME));
+		(epoch >= g->first_epoch && epoch <= g->first_promise) || !QD_RULE(ADOPT_EPOCH);
 	/* A stop, whenever it begins, keeps its own time. One that is under way becomes this quorumd's, by an order. */
 	const bool unbroken = continues && g->lease.adopting && QD_RULE(ADOPT_STOPS);
 	move(s, unbroken ? QD_ADOPTION_UNBROKEN : QD_ADOPTION_OLD_LEASE);
@@ -52,6 +48,13 @@ void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const str
 	s->early = s->is == QD_GROUP_IS_RECOVERING;
 	s->token = token;
 	g->newest = token > g->newest ? token : g->newest;
+}
+
+/* Without groups it asks no earlier runner, and says after the old lease that nothing runs here. */
+void qd_adoption_tick(struct qd_groups *g, struct qd_mono now)
+{
+	if (g->count == 0 && qd_mono_reached(now, g->old_lease_end) && QD_RULE(ADOPT_IN_TIME))
+		g->first_promise = 0;
 }
 
 bool qd_adoption_is_unknown(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now)

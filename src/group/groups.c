@@ -183,6 +183,7 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 		s->suspends = qd_table_unsuspendable(table, &groups[i]) == NULL;
 		s->recovers = qd_table_recovers(table, &groups[i]);
 		s->is_keyed = qd_table_is_keyed(table, &groups[i]);
+		s->at_challenge = qd_table_starts_at_challenge(table, &groups[i]);
 		s->owners = qd_table_owners(&groups[i]);
 		s->farm = groups[i].farm;
 		s->retry_period = groups[i].retry_period;
@@ -237,7 +238,7 @@ void qd_groups_report(struct qd_groups_context *t, const struct qd_event *ev)
 	s->down = ev->u.group_is.down;
 	qd_group_member_pause(t, s, ev);
 	qd_group_member_state(t, s, (enum qd_group_is)ev->u.group_is.is, ev->u.group_is.turn);
-	qd_adoption_offered(t->g, s, ev, t->now);
+	qd_adoption_offered(t->g, s, ev);
 }
 
 /* A member with another table may still begin the maintenance that ends by this one. */

@@ -154,9 +154,10 @@ struct qd_group_slot {
 	bool known; /* it is configured; else the slot remains until it is offline */
 	/* by the configuration */
 	bool wanted;
-	bool suspends; /* all of it can be suspended */
-	bool recovers; /* something of it is behind a disk */
-	bool is_keyed; /* qd_table_is_keyed() */
+	bool suspends;	   /* all of it can be suspended */
+	bool recovers;	   /* something of it is behind a disk */
+	bool is_keyed;	   /* qd_table_is_keyed() */
+	bool at_challenge; /* qd_table_starts_at_challenge() */
 	uint64_t owners;
 	uint8_t preferred[QD_OWNERS_MAX];
 	struct qd_span retry_period;
@@ -244,7 +245,7 @@ struct qd_groups {
 	uint64_t turn;		/* of the last order to the runner */
 	bool probed;		/* nothing of an earlier start runs: the runner has probed every group */
 	uint64_t first_epoch;	/* of the view that this node had installed when it began */
-	uint64_t first_promise; /* the epoch that it had promised then */
+	uint64_t first_promise; /* the epoch that it had promised then; 0: nothing is adopted any more */
 	struct qd_mono old_lease_end; /* W from then: no lease of an earlier start lasts longer */
 	bool stepped;		      /* the two fields above are set */
 	uint64_t newest; /* the newest accepted token of any group; a new group takes no older one */

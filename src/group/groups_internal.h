@@ -97,8 +97,9 @@ bool qd_group_member_in_maintenance(const struct qd_groups *g, const struct qd_g
 
 /* --- adoption.c: what an earlier quorumd has started here */
 /* The runner has reported the group's state, and perhaps that it has adopted the group. */
-void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev,
-			 struct qd_mono now);
+void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev);
+/* At the beginning of each step. */
+void qd_adoption_tick(struct qd_groups *g, struct qd_mono now);
 /* The runner has not reported the group yet, and may still hand it on as running. */
 bool qd_adoption_is_unknown(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now);
 /* The group may continue, and gets no order until this start has a lease. */

@@ -156,7 +156,7 @@ uint32_t qd_place_choose(const struct qd_groups *g, const struct qd_group_slot *
 	return choose(g, s, s->plan.left);
 }
 
-/* A preferred owner has joined, and failback is allowed at this hour. A failback displaces no group. */
+/* The best owner has joined, and failback is allowed at this hour. A failback displaces no group. */
 static bool failback_is_due(const struct qd_groups *g, const struct qd_group_slot *s, uint64_t others)
 {
 	if (s->shown.is != QD_GROUP_IS_ONLINE || (s->failback >> g->hour & 1) == 0 ||
@@ -166,8 +166,10 @@ static bool failback_is_due(const struct qd_groups *g, const struct qd_group_slo
 	 * would end the reason for it, again and again. */
 	const uint64_t taken = qd_constraint_used(g, s) | qd_constraint_expected(g, s) |
 			       qd_constraint_alike(g, s) | s->plan.doubted | g->lease.unfit;
-	const uint32_t better = listed(s, others & s->joined & ~taken, 0);
-	return better != 0 && rank_of(s, better) < rank_of(s, s->plan.node);
+	/* It has stayed away from a better one that was there all along: by an operator's will. */
+	const uint32_t better =
+		listed(s, others & ~taken & (QD_RULE(FAILBACK_BEST) ? qd_set_all() : s->joined), 0);
+	return qd_set_has(s->joined, better) && rank_of(s, better) < rank_of(s, s->plan.node);
 }
 
 /* Another instance of its farm is online, on a node that is not drained. */

@@ -61,7 +61,9 @@ void qd_scheduler_status(struct qd_groups_context *context, uint32_t from, const
 	if (slot == NULL || entry->is >= QD_GROUP_IS_COUNT || entry->why >= QD_WHY_COUNT)
 		return;
 	struct qd_group_plan *plan = &slot->plan;
-	qd_evict_reported(plan, member, (enum qd_disk_access)entry->access);
+	/* The disks may be back by now. The answer to the next plan tells. */
+	if (from == context->g->node_id || !context->is_overtaken || !QD_RULE(GROUP_OVERTAKEN))
+		qd_evict_reported(plan, member, (enum qd_disk_access)entry->access);
 	if (entry->why == QD_WHY_UNREPORTED) { /* it is suspended there, or being adopted */
 		plan->may_run |= member;
 		return;
@@ -150,10 +152,21 @@ static bool may_run_outside(const struct qd_groups *groups, const struct qd_grou
 	return !plan->inside && !qd_mono_reached(now, groups->lease.free_at) && QD_RULE(GROUP_OUTSIDE);
 }
 
-/* Its former owner may have rejoined the view, and still be stopping it. */
-static bool may_open(const struct qd_groups_context *context, const struct qd_group_plan *plan)
+/* For a start. A group that asks for it does not wait for a stop there: its node has suspended or killed it, or hangs. */
+static bool waits_for_outside(const struct qd_groups *groups, const struct qd_group_slot *slot,
+			      struct qd_mono now)
 {
-	return !may_run_outside(context->g, plan, context->now) &&
+	const bool is_challenged = slot->at_challenge && slot->known && slot->wanted &&
+				   slot->maintenance == 0 &&
+				   qd_mono_reached(now, qd_node_lease_challenged_at(&groups->lease));
+	return may_run_outside(groups, &slot->plan, now) && !is_challenged;
+}
+
+/* Its former owner may have rejoined the view, and still be stopping it. */
+static bool may_open(const struct qd_groups_context *context, const struct qd_group_slot *slot)
+{
+	const struct qd_group_plan *plan = &slot->plan;
+	return !waits_for_outside(context->g, slot, context->now) &&
 	       !(context->g->stale && QD_RULE(GROUP_BEHIND)) &&
 	       ((plan->may_run & ~qd_set_of(plan->node)) == 0 || !QD_RULE(GROUP_OPENS));
 }
@@ -165,7 +178,7 @@ static bool decide(struct qd_groups_context *context, struct qd_group_slot *slot
 	const uint64_t token = next_token(context, plan);
 	if (token == 0)
 		return false;
-	plan->early = node != 0 && plan->may_run == 0 && may_run_outside(context->g, plan, context->now);
+	plan->early = node != 0 && plan->may_run == 0 && waits_for_outside(context->g, slot, context->now);
 	set_owner(groups, plan, node);
 	plan->decided = token;
 	if (node != 0) {
@@ -202,7 +215,7 @@ static enum qd_group_why begin(struct qd_groups_context *context, struct qd_grou
 		return QD_WHY_BEHIND;
 	const bool recovers = slot->recovers && !(groups->lease.awaits && QD_RULE(GROUP_AWAITS));
 	/* An operator who stops a group relies on this, too. */
-	if (may_run_outside(groups, &slot->plan, context->now) &&
+	if (waits_for_outside(groups, slot, context->now) &&
 	    !(recovers && slot->plan.target != 0 && slot->maintenance == 0))
 		return QD_WHY_OUTSIDE;
 	if (!slot->known || !slot->wanted) {
@@ -266,7 +279,7 @@ static bool goes_on(struct qd_groups_context *context, struct qd_group_slot *slo
 	if (based && next == plan->node) {
 		const bool due = reported && qd_set_has(plan->waits, plan->node) &&
 				 !(context->g->stale && QD_RULE(GROUP_BEHIND)) &&
-				 (!plan->early || may_open(context, plan));
+				 (!plan->early || may_open(context, slot));
 		/* A maintenance may have left them on two nodes. */
 		const bool divided = due &&
 				     qd_colocation_is_divided(context->g, slot, plan->node, context->now) &&

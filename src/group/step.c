@@ -37,7 +37,8 @@ static bool has_harmful_leftover(const struct qd_groups *g)
 static bool is_recovering(const struct qd_groups *g)
 {
 	for (uint32_t i = 0; g->lease.leads && i < g->count; i++)
-		if (g->slots[i].plan.early)
+		if (g->slots[i].plan.early || (g->slots[i].at_challenge && g->slots[i].plan.count != 0 &&
+					       g->slots[i].plan.node != 0 && QD_RULE(CHALLENGE_BREAKS)))
 			return true;
 	return false;
 }
@@ -45,6 +46,7 @@ static bool is_recovering(const struct qd_groups *g)
 static struct qd_mono next_of(const struct qd_groups *g, struct qd_mono now)
 {
 	struct qd_mono at = g->lease.leads ? g->round_at : QD_NEVER;
+	const struct qd_mono challenged_at = qd_node_lease_challenged_at(&g->lease);
 	if (g->plan_due != 0)
 		return QD_MONO_ZERO;
 	if (qd_mono_before(now, g->lease.superseded_at))
@@ -64,6 +66,8 @@ static struct qd_mono next_of(const struct qd_groups *g, struct qd_mono now)
 				     s->shown.why == QD_WHY_TOGETHER || s->shown.why == QD_WHY_EARLY;
 		if (g->lease.leads && outside && qd_mono_before(now, g->lease.free_at))
 			at = qd_mono_min(at, g->lease.free_at);
+		if (g->lease.leads && outside && s->at_challenge && qd_mono_before(now, challenged_at))
+			at = qd_mono_min(at, challenged_at);
 	}
 	return at;
 }
@@ -104,6 +108,8 @@ static struct qd_mono next_time(const struct qd_groups *g, struct qd_mono now)
 	at = qd_mono_min(at, qd_mono_min(if_later(g->lease.superseded_at, now), if_later(g->reset_at, now)));
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *slot = &g->slots[i];
+		if (slot->at_challenge)
+			at = qd_mono_min(at, if_later(qd_node_lease_challenged_at(&g->lease), now));
 		at = qd_mono_min(at, if_later(slot->banned_until, now));
 		at = qd_mono_min(at, if_later(slot->failovers.until, now));
 		at = qd_mono_min(at, if_later(slot->bans.stable_at, now));
@@ -162,6 +168,7 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 		g->old_lease_end = qd_mono_add(t.now, n->config.times.wait);
 		n->adopting = n->cluster.config.has_groups;
 	}
+	qd_adoption_tick(g, t.now);
 	if (!n->cluster.config.has_groups) {
 		qd_node_step(n, ev, out);
 		qd_node_lease_get(n, &g->lease);

@@ -82,6 +82,25 @@ bool qd_table_is_keyed(const struct qd_table *t, const struct qd_table_group *g)
 	return disks != 0;
 }
 
+static bool is_related(const struct qd_table *t, const struct qd_table_group *g)
+{
+	const uint32_t index = (uint32_t)(g - qd_table_groups(t));
+	for (uint32_t i = 0; i < t->group_count; i++) {
+		const struct qd_table_group *other = &qd_table_groups(t)[i];
+		if (qd_groups_set_has(&g->after, i) || qd_groups_set_has(&other->after, index) ||
+		    qd_groups_set_has(&g->apart, i) || qd_groups_set_has(&other->apart, index) ||
+		    qd_groups_set_has(&g->together, i) || qd_groups_set_has(&other->together, index))
+			return true;
+	}
+	return false;
+}
+
+bool qd_table_starts_at_challenge(const struct qd_table *t, const struct qd_table_group *g)
+{
+	return g->at_challenge != 0 && (qd_table_is_keyed(t, g) || !QD_RULE(CHALLENGE_KEYED)) &&
+	       qd_table_unsuspendable(t, g) == NULL && !is_related(t, g);
+}
+
 const struct qd_table_resource *qd_table_unsuspendable(const struct qd_table *t,
 						       const struct qd_table_group *g)
 {

@@ -78,7 +78,8 @@ struct qd_table_group {
 	uint32_t count;
 	uint64_t owners;		  /* as they are written; see qd_table_owners() */
 	uint8_t preferred[QD_OWNERS_MAX]; /* ids, the best first; 0: no more */
-	uint32_t wanted;		  /* 0: it is to be offline */
+	uint16_t wanted;		  /* 0: it is to be offline */
+	uint16_t at_challenge;		  /* as it is written; see qd_table_starts_at_challenge() */
 	uint32_t line;
 	struct qd_span retry_period; /* a node that gave it up is banned for so long */
 	struct qd_span failover_period;
@@ -188,6 +189,10 @@ bool qd_table_recovers(const struct qd_table *t, const struct qd_table_group *g)
 
 /* It has disks, and nothing but an address starts without one. So their keys show whether it has run elsewhere. */
 bool qd_table_is_keyed(const struct qd_table *t, const struct qd_table_group *g);
+
+/* After the loss of its owner it starts without that node's time for a stop. So it must be keyed, suspendable, and
+ * related to no other group. */
+bool qd_table_starts_at_challenge(const struct qd_table *t, const struct qd_table_group *g);
 
 /* The first resource for which the group is stopped when the lease ends; NULL: it is suspended. */
 const struct qd_table_resource *qd_table_unsuspendable(const struct qd_table *t,

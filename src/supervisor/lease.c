@@ -80,6 +80,44 @@ static struct qd_mono suspend_unused_at(const struct qd_supervisor *supervisor)
 	return at;
 }
 
+/* ------------------------------------------------ groups that start at the challenge */
+
+/* That makes it harmless sooner than a forced stop. What is behind a disk is asked last, and does not count. */
+static bool is_being_suspended(const struct qd_lifecycle *lifecycle)
+{
+	for (uint32_t i = 0; i < lifecycle->count; i++)
+		if (lifecycle->resources[i].busy == QD_DO_SUSPEND &&
+		    lifecycle->rules[i].suspend_by != QD_SUSPEND_FENCE)
+			return true;
+	return lifecycle->suspended;
+}
+
+/* It could not be suspended, and its next owner does not wait for a stop. */
+static bool is_pressed(const struct qd_supervisor *supervisor, const struct qd_instance *instance)
+{
+	const struct qd_lifecycle *lifecycle = &instance->lifecycle;
+	return supervisor->lease_phase == QD_LEASE_OVER && instance->armed &&
+	       qd_instance_has_begun(instance) && !is_being_suspended(lifecycle) && !lifecycle->hurried &&
+	       !qd_instance_in_maintenance(instance) &&
+	       qd_table_starts_at_challenge(instance->definition->table, instance->group) &&
+	       QD_RULE(CHALLENGE_HURRIES);
+}
+
+static void hurry_pressed(struct qd_supervisor *supervisor, struct qd_mono now)
+{
+	for (uint32_t i = 0; i < supervisor->count; i++)
+		if (is_pressed(supervisor, supervisor->list[i]))
+			qd_instance_hurry(supervisor->list[i], now);
+}
+
+static struct qd_mono hurry_pressed_at(const struct qd_supervisor *supervisor)
+{
+	for (uint32_t i = 0; i < supervisor->count && supervisor->lease_phase == QD_LEASE_OVER; i++)
+		if (is_pressed(supervisor, supervisor->list[i]))
+			return supervisor->lease.begin_stop;
+	return QD_NEVER;
+}
+
 /* ------------------------------------------------ phases */
 
 static struct qd_mono reset_at(const struct qd_window *lease)
@@ -131,12 +169,15 @@ static void suspend_all(struct qd_supervisor *supervisor, struct qd_mono now)
 	for (uint32_t i = 0; i < supervisor->count; i++)
 		if (!awaits_users(supervisor, supervisor->list[i], now))
 			qd_instance_suspend(supervisor->list[i], now);
+	hurry_pressed(supervisor, now);
 }
 
 void qd_supervisor_poll_lease(struct qd_supervisor *supervisor, struct qd_mono now)
 {
-	if (supervisor->lease_phase == QD_LEASE_OVER)
+	if (supervisor->lease_phase == QD_LEASE_OVER) {
 		suspend_unused(supervisor, now);
+		hurry_pressed(supervisor, now);
+	}
 	if (!qd_mono_reached(now, phase_ends_at(supervisor)))
 		return;
 	if (!qd_mono_reached(now, supervisor->lease.begin_stop) && supervisor->lease_phase == QD_LEASE_RUNS) {
@@ -166,6 +207,7 @@ void qd_supervisor_poll_lease(struct qd_supervisor *supervisor, struct qd_mono n
 struct qd_mono qd_supervisor_lease_deadline(const struct qd_supervisor *supervisor)
 {
 	return qd_supervisor_armed_count(supervisor) > 0
-		       ? qd_mono_min(phase_ends_at(supervisor), suspend_unused_at(supervisor))
+		       ? qd_mono_min(phase_ends_at(supervisor),
+				     qd_mono_min(suspend_unused_at(supervisor), hurry_pressed_at(supervisor)))
 		       : QD_NEVER;
 }

@@ -34,10 +34,12 @@ bool qd_memory_watch_poll(struct qd_memory_watch *w, struct qd_machine *machine,
 	const enum qd_disk_access before = w->access;
 	const struct qd_span stall = qd_machine_memory_stall(machine);
 	const struct qd_span passed = qd_mono_sub(now, w->looked_at);
-	/* One look is no verdict, however late it comes. */
-	const int64_t step = passed.ns < times->limit.ns / 2 ? passed.ns : times->limit.ns / 2;
+	/* One look is no verdict, however late it comes. The first one sees no stall, and goes by what is left. */
+	const bool is_first = w->looked_at.ns == 0;
+	const int64_t most = is_first ? times->interval.ns : times->limit.ns / 2;
+	const int64_t step = passed.ns < most ? passed.ns : most;
 	const bool rises =
-		w->looked_at.ns != 0 && is_short(machine, (struct qd_span){stall.ns - w->stall.ns}, passed);
+		is_short(machine, is_first ? passed : (struct qd_span){stall.ns - w->stall.ns}, passed);
 	const int64_t shortage = w->shortage.ns + (rises ? step : -step);
 	w->shortage.ns = shortage < 0 ? 0 : shortage < times->limit.ns ? shortage : times->limit.ns;
 	w->stall = stall;

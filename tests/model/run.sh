@@ -5,7 +5,7 @@
 # space, and each rule taken away must give one.  FULL=1 adds larger bounds of the right models (minutes, more memory).
 # MODEL_TRACE=NAME prints a short counter-example of one removed rule of arbiter.pml instead; "MODEL_TRACE=NAME of regroup"
 # with the settings of the list below (MODEL_TRACE="GRANTED_ECHO of regroup NODES=3 WITNESS=0 ...") one of regroup.pml.
-# MODEL_ONLY=arbiter, regroup, voter, permit or resume searches one of them.
+# MODEL_ONLY=arbiter, regroup, voter, permit, resume or challenge searches one of them.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -272,6 +272,16 @@ resume() {
         breaks RESUME_KEY
 }
 
+challenge() {
+        local model=challenge.pml depth=400000
+        holds challenge '' 1000 22
+        breaks CHALLENGE_REACHED
+        breaks CHALLENGE_KEYED
+        breaks CHALLENGE_HURRIES
+        breaks CHALLENGE_BREAKS
+}
+
+[[ ${MODEL_ONLY:-challenge} != challenge ]] || challenge
 [[ ${MODEL_ONLY:-resume} != resume ]] || resume
 [[ ${MODEL_ONLY:-permit} != permit ]] || permit
 [[ ${MODEL_ONLY:-voter} != voter ]] || voter

@@ -190,7 +190,8 @@ static void hinder_check(struct sim *s, struct sim_machine *m, struct sim_task *
 	}
 	const bool goes_on = scope->was_stalled && qd_step_is_test(task->call.step); /* within one timeout */
 	scope->was_stalled = !scope->checks_hang && (now < blame->stalled_until || goes_on);
-	scope->is_innocent = scope->was_stalled && task->sleeps_until == 0 && instance != NULL &&
+	scope->is_innocent = scope->was_stalled && task->sleeps_until == 0 &&
+			     m->supervisor.memory.until_t + SIM_S < s->t && instance != NULL &&
 			     instance->lifecycle.resources[task->part].repeats < QD_STALL_REPEATS &&
 			     has_company(s, m, task->group, task->part);
 	scope->changes = blame->changes;
@@ -225,6 +226,7 @@ void blame_execute(struct sim *s, struct sim_machine *m, struct sim_task *task)
 bool blame_hinders_checks(const struct sim *s, const struct sim_machine *m, uint32_t group, uint64_t since_t)
 {
 	return m->supervisor.blame.hindered_t >= since_t || m->halted_until >= since_t ||
+	       (m->supervisor.memory.until_t >= since_t && !m->supervisor.memory.is_of_cgroup) ||
 	       data_paths_were_lost(s, m, group);
 }
 

@@ -23,6 +23,7 @@
 	X(CLOCK_STOOD, "once", "A hypervisor freezes the guest's clocks")                                    \
 	X(TIMES_SHORTENED, "once", "`times` are made shorter, and a node restarts at once")                  \
 	X(LATE_STOP, "once", "With `watchdog: none`, a group that cannot be suspended stops late")           \
+	X(AT_CHALLENGE, "once", "With `start_at: challenge`, a node hangs")                                  \
 	X(RUNNER_GONE, "once", "quorumd, runner, spare and `quorum-hold` are killed together")               \
 	X(STUCK, "served", "A resource cannot be stopped, and is not harmless")                              \
 	X(BANNED, "served", "A group has failed on its owners")                                              \

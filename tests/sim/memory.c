@@ -67,7 +67,7 @@ void memory_execute(struct sim *s, struct sim_machine *m, struct sim_task *task)
 	if (qd_resource_do_is_check(task->call.what) && task->call.online)
 		draw(s, m, task->group);
 	if (!is_out(s, m) || task->call.withdraws || task->call.what == QD_DO_SUSPEND ||
-	    task->at == SIM_NEVER)
+	    task->at == SIM_NEVER || task->exit.status != 0)
 		return;
 	const uint64_t left_ns = m->supervisor.memory.until_t - s->t;
 	const uint64_t load_ns = qd_rand_below(&s->c.groups.memory_rand, LOAD_MAX_MS) * SIM_MS;
@@ -111,6 +111,26 @@ void memory_check_failure(struct sim *s, const struct qd_instance *instance, uin
 			 instance->group->line);
 }
 
+/* A leader has a group stopped on a node without memory, and has not had the last word of each member. */
+void memory_note_step(struct sim *s, struct sim_machine *leader)
+{
+	for (uint32_t i = 0; leader->groups.lease.leads && s->t < s->c.groups.lacked_t + HEARSAY_S * SIM_S &&
+			     i < leader->groups.count;
+	     i++) {
+		const struct qd_group_slot *known = &leader->groups.slots[i];
+		for (uint32_t k = 0; known->plan.node == 0 && (known->plan.may_run & known->plan.lost) != 0 &&
+				     k < s->o.machines;
+		     k++) {
+			const struct qd_group_slot *own = qd_groups_find(&s->machines[k].groups, known->id);
+			const uint32_t id = s->machines[k].node_id;
+			if (own != NULL &&
+			    (qd_set_has(known->plan.lost, id) != (own->access == QD_ACCESS_LOST) ||
+			     qd_set_has(known->plan.reads, id) != (own->access == QD_ACCESS_STEADY)))
+				s->c.groups.misinformed_t = s->t;
+		}
+	}
+}
+
 /* For a lease, and not together with all others, unless one of those has stood still or was started meanwhile. */
 bool memory_was_out(const struct sim *s, const struct sim_machine *m)
 {
@@ -121,12 +141,14 @@ bool memory_was_out(const struct sim *s, const struct sim_machine *m)
 	if (memory->since_t == 0 || memory->is_of_cgroup || s->t > memory->until_t + HEARSAY_S * SIM_S ||
 	    s->t < memory->since_t + least_ns || memory->until_t < memory->since_t + least_ns)
 		return false;
-	bool is_unequal = memory->is_alone;
+	bool is_unequal = memory->is_alone || s->c.groups.misinformed_t >= memory->since_t;
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		const struct sim_machine *other = &s->machines[i];
 		is_unequal = is_unequal || other->supervisor.memory.since_t != memory->since_t ||
 			     other->supervisor.restarted_t + HEARSAY_S * SIM_S > memory->since_t ||
 			     other->supervisor.leaseless_t + HEARSAY_S * SIM_S > memory->since_t ||
+			     other->supervisor.holder == NULL ||
+			     other->supervisor.holder->wakes_t > memory->since_t ||
 			     other->halted_until + SIM_S > memory->since_t ||
 			     other->process_halted_until + SIM_S > memory->since_t;
 	}

@@ -86,6 +86,8 @@ static void check_pair(struct sim *s, const struct sim_machine *m, const struct 
 	if (once_is_late(s, late, group))
 		s->cover->excuses[late->supervisor.reset_t != 0 ? SIM_EXCUSE_RUNNER_GONE
 								: SIM_EXCUSE_LATE_STOP]++;
+	else if (challenge_is_past(s, other, group) || challenge_is_past(s, m, group))
+		s->cover->excuses[SIM_EXCUSE_AT_CHALLENGE]++;
 	else if (lease_may_be_wrong(s, other) || lease_may_be_wrong(s, m))
 		s->cover->excuses[lease_excuse(s, m, other)]++;
 	else
@@ -117,6 +119,8 @@ static void check_token(struct sim *s, const struct sim_machine *m, uint32_t gro
 		s->cover->excuses[lease_excuse(s, m, &s->machines[last->machine])]++;
 	else if (once_is_late(s, m, group))
 		s->cover->excuses[SIM_EXCUSE_LATE_STOP]++;
+	else if (challenge_is_past(s, m, group))
+		s->cover->excuses[SIM_EXCUSE_AT_CHALLENGE]++;
 	else
 		sim_fail(s,
 			 "G15: machine %u %s group %" PRIu32 " of token %" PRIu64

@@ -173,6 +173,13 @@ static void check_orders(struct qd_machine *runner, struct qd_mono now)
 	}
 }
 
+static void check_rest(struct qd_machine *runner, struct qd_mono now)
+{
+	check_orders(runner, now);
+	if (qd_mono_before(now, qd_supervisor_deadline(&runner->supervisor)))
+		challenge_check_turn(runner->sim, runner);
+}
+
 void runners_turn(struct qd_machine *runner)
 {
 	struct sim *s = runner->sim;
@@ -198,7 +205,7 @@ void runners_turn(struct qd_machine *runner)
 	else if (qd_supervisor_is_due(&runner->supervisor) || processes_have_ended(runner))
 		turn_by(runner, TURN_US * 1000);
 	else
-		check_orders(runner, now);
+		check_rest(runner, now);
 }
 
 uint64_t runners_due_t(const struct qd_machine *runner)

@@ -32,6 +32,7 @@ void spared_note_step(struct sim *s, struct sim_machine *m)
 	     id = qd_set_next(drained, id))
 		s->machines[id - 1].supervisor.leaves_t = s->t;
 	s->c.groups.drained |= drained;
+	memory_note_step(s, m);
 	if (lease->leaves || m->node.retires)
 		m->supervisor.leaves_t = s->t;
 	if (!lease->held || lease->out)

@@ -108,7 +108,9 @@ static void observe(struct sim *s, struct sim_machine *m, const struct qd_instan
 	/* An earlier runner has given up on it. */
 	const bool is_leftover = copy->is_armed && !instance->armed && !instance->is_unclaimed;
 	copy->is_overdue = (copy->is_overdue || is_leftover) && !instance->report.harmless;
+	copy->is_challenged = copy->is_challenged && !instance->report.harmless;
 	copy->is_armed = instance->armed;
+	copy->is_inherited = copy->is_inherited && is != QD_GROUP_IS_STUCK; /* it has missed the old lease */
 	copy->stuck_by = instance->report.harmless ? 0 : copy->stuck_by;
 	for (uint32_t i = 0; i < lifecycle->count; i++)
 		observe_resource(s, m, instance, i);

@@ -32,6 +32,7 @@ struct sim_copy {
 	/* as the runner with the lock had it last */
 	bool is_armed;	      /* started, and not proved to be harmless */
 	bool is_overdue;      /* and still so when its lease gave no more time */
+	bool is_challenged;   /* and still so when another node could start it at the challenge */
 	uint64_t stuck_by;    /* local; the end of that time, if its runner has left it stuck; else 0 */
 	bool is_meant;	      /* to serve */
 	bool has_shared;      /* its first resource is the one that goes from group to group */
@@ -254,6 +255,7 @@ struct sim_groups {
 	bool suspends[SIM_GROUPS_MAX]; /* all its resources can be */
 	uint64_t slow_t;	       /* the last slow stop is over by then */
 	uint64_t lacked_t;	       /* the last loss of a link, or of memory, is over by then */
+	uint64_t misinformed_t;	       /* a leader has evicted a group by an outdated report */
 	struct qd_rand memory_rand;    /* a stream of its own, so that the other faults keep their draws */
 	uint64_t drained;	       /* nodes that ever were */
 	uint64_t reset_t;	       /* the last reset for a stop that was stuck; 0: none */
@@ -423,10 +425,18 @@ void strays_note_order(const struct qd_machine *runner, uint32_t group); /* it i
 void strays_note_check(struct sim_stray *stray);
 void strays_check_start(struct sim *s, struct sim_machine *m, const struct sim_task *start);
 
+/* --- challenge.c: groups with `start_at: challenge` */
+bool challenge_is_asked(const struct sim *s);
+/* It is such a group, and was not harmless there a slack after the end of its lease. */
+bool challenge_is_past(const struct sim *s, const struct sim_machine *m, uint32_t group);
+void challenge_check_turn(struct sim *s, const struct qd_machine *runner);
+bool suspension_is_keyed(const struct sim *s, uint32_t group);
+
 /* --- memory.c: machines that run out of it */
 void memory_execute(struct sim *s, struct sim_machine *m, struct sim_task *task);
 void memory_check_turn(struct sim *s, const struct qd_machine *runner);
 void memory_check_failure(struct sim *s, const struct qd_instance *instance, uint32_t part);
+void memory_note_step(struct sim *s, struct sim_machine *leader);
 bool memory_was_out(const struct sim *s, const struct sim_machine *m);
 
 /* --- links.c: no carrier for the groups' addresses */

@@ -168,6 +168,7 @@ static void make_table(struct sim *s, uint32_t variant)
 			.count = c->parts[i],
 			.owners = c->owners[i],
 			.wanted = 1,
+			.at_challenge = challenge_is_asked(s),
 			.retry_period = qd_span_ms(
 				(int64_t)sim_between(s, SIM_FAILED_MIN_S, SIM_FAILED_MAX_S) * 1000),
 			.failover_period = qd_span_ms(200000),

@@ -239,6 +239,7 @@ void suspension_tick(struct sim *s, struct sim_machine *m)
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
 		struct sim_copy *copy = &m->supervisor.list[i];
 		copy->is_overdue = copy->is_overdue || (copy->is_armed && now >= m->supervisor.overdue_at);
+		copy->is_challenged = challenge_is_past(s, m, i);
 		if (copy->thaw_at != 0 && now >= copy->thaw_at)
 			thaw(s, m, i);
 		if (copy->harmless_by != 0 &&
@@ -275,7 +276,7 @@ uint64_t suspension_deadline(const struct sim *s, const struct sim_machine *m)
 }
 
 /* It has a disk, and only addresses run without that. */
-static bool is_keyed(const struct sim *s, uint32_t group)
+bool suspension_is_keyed(const struct sim *s, uint32_t group)
 {
 	uint64_t behind = 1;
 	for (uint32_t i = 1; i < s->c.groups.parts[group]; i++) {
@@ -294,7 +295,8 @@ static bool outlasts_break(const struct sim *s, const struct sim_machine *m, uin
 {
 	const struct sim_copy *copy = &m->supervisor.list[group];
 	const struct qd_conf_header *header = &m->node.cluster.want.header;
-	const bool by_keys = is_keyed(s, group) && m->groups.lease.leader == 0; /* else by a decision */
+	const bool by_keys =
+		suspension_is_keyed(s, group) && m->groups.lease.leader == 0; /* else by a decision */
 	return (s->c.groups.owners[group] == qd_set_of(m->node_id) || by_keys) && !s->c.groups.relations.on &&
 	       !s->o.c.after_farm && copy->is_suspended && header->tag.version == copy->lapsed_version &&
 	       header->forced_unix_s == 0 && !texts_are_stale(m) && texts_applied(s, m)->kept[group] == 0 &&
@@ -373,7 +375,7 @@ void suspension_note_step(struct sim *s, struct sim_machine *m)
 		copy->is_suspended = (copy->is_suspended || is_frozen) && slot->turn != 0;
 		const bool may_be_elsewhere =
 			slot->owners != qd_set_of(m->node_id) && slot->maintenance != m->node_id;
-		if (is_superseded && is_frozen && may_be_elsewhere && !is_keyed(s, group))
+		if (is_superseded && is_frozen && may_be_elsewhere && !suspension_is_keyed(s, group))
 			sim_fail(s, "G29: node %u keeps group %" PRIu32 " frozen, which it cannot resume",
 				 m->node_id, group);
 	}

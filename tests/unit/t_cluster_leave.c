@@ -247,7 +247,37 @@ static void a_successor_with_shorter_times(void)
 	vw_free(w);
 }
 
+/* ------------------------------------------------ after all were shut down */
+
+/* The variant says who is first, by how much, where groups run and how long their stop takes, and who boots. */
+static void either_boots(struct vw *w, uint32_t variant)
+{
+	const uint32_t first = variant % 2 + 1, serves = variant / 2 % 3, boots = variant / 6 % 2 + 1;
+	if (w->votes.model == QD_MODEL_NODE_MAJORITY)
+		return;
+	if (serves != 0) {
+		vw_serve(w, serves);
+		w->node[serves].stop_ms = variant / 12 % 2 == 0 ? SLOW_STOP_MS : VW_STOP_MS;
+	}
+	vw_run(w, 3000);
+	vw_shut_down(w, first);
+	vw_run(w, variant / 24 * 800);
+	vw_shut_down(w, 3 - first);
+	vw_run(w, SLOW_STOP_MS + 3000);
+	UNIT_OK(w->node[1].off && w->node[2].off);
+	vw_run(w, 60000);
+	vw_start(w, boots);
+	vw_run(w, 40000);
+	UNIT_EQUAL(vw_leader(w), boots);
+}
+
+static void either_of_two_is_enough(void)
+{
+	in_every_model(2, either_boots, 48);
+}
+
 static const struct unit_test TESTS[] = {
+	{"after both were shut down together, either is enough with the tiebreaker", either_of_two_is_enough},
 	{"a node that leaves, and has missed the end of its vote, still counts",
 	 a_leaver_has_missed_a_change},
 	{"a successor with shorter times records the longer wait", a_successor_with_shorter_times},

@@ -195,6 +195,23 @@ static void failback(void)
 	UNIT_OK(stays(s));
 }
 
+static void a_move_by_hand_lasts(void)
+{
+	struct qd_group_slot *s = begin(NODES(1, 2, 3), NODES(1, 2, 3));
+	s->plan.node = 3;
+	s->shown.is = QD_GROUP_IS_ONLINE;
+	s->failback = QD_ALL_HOURS;
+	s->joined = set(NODES(2));
+	UNIT_OK(stays(s));
+	unit_case("the node that it was moved from returns");
+	s->joined = set(NODES(1));
+	UNIT_EQUAL(qd_place_where(&groups, s), 1);
+	unit_case("that one is down");
+	s->joined = set(NODES(2));
+	groups.lease.members = set(NODES(2, 3));
+	UNIT_EQUAL(qd_place_where(&groups, s), 2);
+}
+
 /* The first group and the second one must not share a node. Of three nodes, the second one is on node 3. */
 static void apart(void)
 {
@@ -259,6 +276,7 @@ static void unfit(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"a move by hand is not undone by the reboot of another node", a_move_by_hand_lasts},
 	{"an unfit node gets a group only if no other may have it", unfit},
 	{"a node whose probe says no is tried only if all say so", doubted},
 	{"the table of preferred owners", preferred_owners},

@@ -267,7 +267,6 @@ static void a_group_that_cannot_start_displaces_none(void)
 	qd_groups_init(&groups, 1);
 	UNIT_OK(qd_groups_configure(&groups, &table.head));
 	groups.first_epoch = groups.first_promise = EPOCH;
-	groups.old_lease_end.ns = OLD_LEASE_END;
 	groups.lease = (struct qd_node_lease){.epoch = EPOCH + EPOCH,
 					      .members = 1,
 					      .leader = 1,
@@ -302,17 +301,6 @@ static void a_view_that_missed_the_store_is_adopted(void)
 		groups.first_promise = promised;
 		report(BASE, QD_GROUP_IS_ONLINE, EPOCH + 1);
 		UNIT_EQUAL(groups.slots[0].mine, promised > EPOCH);
-	}
-}
-
-/* The group was removed as quorumd restarted, and has been added again. */
-static void a_late_offer_is_not_adopted(void)
-{
-	for (uint64_t at = OLD_LEASE_END - 1; at <= OLD_LEASE_END; at++) {
-		lead(false);
-		context.now.ns = at;
-		report(BASE, QD_GROUP_IS_ONLINE, EPOCH);
-		UNIT_EQUAL(groups.slots[0].mine, at < OLD_LEASE_END);
 	}
 }
 
@@ -359,7 +347,6 @@ static void a_change_is_completed_first(void)
 }
 
 static const struct unit_test TESTS[] = {
-	{"a group that is offered after the old lease is not adopted", a_late_offer_is_not_adopted},
 	{"the change of a group is completed before a restart in place", a_change_is_completed_first},
 	{"no view leaves out a node that restarts", no_view_leaves_it_out},
 	{"a node that restarts is back before the next heartbeat", it_is_back_before_the_next_heartbeat},

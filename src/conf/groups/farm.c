@@ -15,7 +15,8 @@ bool qd_farm_read(struct qd_group_read *r, const struct qd_group_map *m, struct 
 {
 	static const enum qd_group_key of_one_node[] = {
 		QD_KEY_PREFERRED, QD_KEY_RANDOM_SEED, QD_KEY_FAILBACK,		 QD_KEY_CLASSES,
-		QD_KEY_APART,	  QD_KEY_TOGETHER,    QD_KEY_FAILOVER_THRESHOLD, QD_KEY_FAILOVER_PERIOD};
+		QD_KEY_APART,	  QD_KEY_TOGETHER,    QD_KEY_FAILOVER_THRESHOLD, QD_KEY_FAILOVER_PERIOD,
+		QD_KEY_START_AT};
 	const yaml_node_t *node = m->values[QD_KEY_MODE];
 	const char *text = node != NULL ? qd_conf_tree_scalar(node) : "failover";
 	if (text == NULL || strcasecmp(text, "farm") != 0) {

@@ -365,6 +365,7 @@ static void read_group(struct qd_group_read *r, const yaml_node_t *key, const ya
 	read_owners(r, &m, g);
 	read_wanted(r, &m, g);
 	read_failback(r, &m, g);
+	qd_start_at_read(r, &m, g);
 	read_priority(r, &m, g);
 	read_classes(r, &m, g);
 	read_random_seed(r, &m, g);
@@ -499,6 +500,11 @@ int qd_groups_read(struct qd_conf_tree *tree, const struct qd_conf *conf, yaml_d
 	}
 	good = good && !r.scripts_refused;
 	*out = good ? put_together(&r) : NULL;
+	if (*out != NULL && !qd_start_at_check(&r, *out)) {
+		free(*out);
+		*out = NULL;
+		good = false;
+	}
 	free(room);
 	free(r.text);
 	if (*out != NULL)

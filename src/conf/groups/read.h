@@ -15,6 +15,7 @@ struct qd_group_needs {
 
 /* What is written of a farm, until it has instances. */
 struct qd_group_farm {
+	const yaml_node_t *start_at; /* of a group that is no farm */
 	const yaml_node_t *mode;
 	uint64_t maintenance; /* nodes on which it is in maintenance */
 	uint64_t maintenance_ends;
@@ -135,5 +136,10 @@ void qd_disks_check(struct qd_group_read *r);
 
 /* `needs` of a whole group, when all groups are read. */
 void qd_resource_needs(struct qd_group_read *r, const struct qd_table_group *group);
+
+/* --- start_at.c */
+void qd_start_at_read(struct qd_group_read *r, const struct qd_group_map *m, struct qd_table_group *g);
+/* False after a message. */
+bool qd_start_at_check(struct qd_group_read *r, const struct qd_table *t);
 
 #endif

@@ -264,6 +264,8 @@ static struct qd_mono dynamic_at(const struct qd_cluster *c, const struct qd_tim
 	/* The disk keeps its vote for a node that comes with a carrier. */
 	if (qd_carrier_is_cut(c) && (qd_conf_header_tiebreakers(&c->stored.header) & QD_TIEBREAKER_DISK) != 0)
 		return QD_NEVER;
+	if (somebody_leaves(c) && qd_mono_is_never(c->leader.leaving_poll))
+		return QD_MONO_ZERO;
 	return somebody_leaves(c) ? c->leader.leaving_poll
 				  : qd_mono_add(c->leader.stable_since, times->takeover);
 }
@@ -297,9 +299,21 @@ static bool has_unwritable(const struct qd_cluster *c)
 	return false;
 }
 
+/* All may be shut down together. Then every vote is to stay, so that no node is needed more than another afterwards. */
+static void listen_for_others(struct qd_cluster_context *t)
+{
+	struct qd_leader *l = &t->c->leader;
+	const bool listens = t->c->config.has_groups && QD_RULE(ALL_LEAVE_HEARD);
+	if (!somebody_leaves(t->c))
+		l->leaving_poll = QD_NEVER;
+	else if (qd_mono_is_never(l->leaving_poll))
+		l->leaving_poll = listens ? qd_mono_add(t->now, t->times->poll) : t->now;
+}
+
 static void dynamic_tick(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
+	listen_for_others(t);
 	if (!qd_mono_reached(t->now, dynamic_at(c, t->times)) || !may_begin(c, t->now))
 		return;
 	const struct qd_votes next =
@@ -501,7 +515,7 @@ static bool hands_over_first(struct qd_cluster_context *t)
 	if (c->handing || any_successor(c) == 0)
 		return c->handing;
 	/* Amid a change of votes the members would not agree on who still belongs to the successor's set. */
-	if (!c->leader.change_open)
+	if (!c->leader.change_open && qd_mono_reached(t->now, qd_leave_listens_until(c, t->times)))
 		begin_handover(t, any_successor(c));
 	return true;
 }

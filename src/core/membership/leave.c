@@ -59,15 +59,20 @@ bool qd_leave_awaits_stop(const struct qd_cluster *c)
 {
 	const struct qd_conf_header *h = &c->stored.header;
 	const uint64_t stopping = who_runs(c) & who_reports(c, QD_NEWS_LEAVING, QD_NEWS_LEAVING);
-	return stopping != 0 && !others_go_on(c) &&
+	/* A view without this node would leave it behind the witness. */
+	const bool all_leave =
+		who_reports(c, QD_NEWS_LEAVING, QD_NEWS_LEAVING) == others(c) && QD_RULE(ALL_LEAVE_TOGETHER);
+	return stopping != 0 && (all_leave || !others_go_on(c)) &&
 	       qd_conf_header_quorate(h, c->set, qd_conf_header_tiebreakers(h)) && QD_RULE(VOTES_STAY);
 }
 
 struct qd_mono qd_leave_listens_until(const struct qd_cluster *c, const struct qd_times *times)
 {
 	const bool votes = qd_votes_of(&c->stored.header.votes, c->config.node_id) != 0;
-	return c->leaving && votes && who_runs(c) != 0 ? qd_mono_add(c->leaving_since, times->poll)
-						       : QD_MONO_ZERO;
+	const bool may_follow =
+		who_runs(c) != 0 ||
+		(c->config.has_groups && who_reports(c, QD_NEWS_LEAVING, 0) != 0 && QD_RULE(ALL_LEAVE_HEARD));
+	return c->leaving && votes && may_follow ? qd_mono_add(c->leaving_since, times->poll) : QD_MONO_ZERO;
 }
 
 bool qd_leave_is_early(const struct qd_cluster_context *t)

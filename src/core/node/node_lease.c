@@ -59,6 +59,8 @@ void qd_node_lease_get(const struct qd_node *n, struct qd_node_lease *out)
 	qd_node_lease_of_views(&n->cluster, n->now,
 			       state == QD_GROUP_STOPPING || state == QD_GROUP_UNKNOWN || n->leftovers, out);
 	out->silent = n->config.has_cluster ? find_silent(n, out) : 0;
+	out->stop_time =
+		qd_span_mul(n->config.times.poll, QD_RULE(CHALLENGE_REACHED) ? 2 : 4); /* T >= C + R */
 	out->adopting = n->adopting;
 	out->out = n->arbiter.state == QD_ARB_RESET;
 	out->ends = !qd_cluster_lease_runs(&n->cluster,

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A group's `start_at`, and what `challenge` asks of the group. */
+#include "conf/groups/read.h"
+
+#include <strings.h>
+
+void qd_start_at_read(struct qd_group_read *r, const struct qd_group_map *m, struct qd_table_group *g)
+{
+	const yaml_node_t *node = m->values[QD_KEY_START_AT];
+	const char *text = node != NULL ? qd_conf_tree_scalar(node) : "wait";
+	g->at_challenge = text != NULL && strcasecmp(text, "challenge") == 0;
+	if (g->at_challenge == 0 && (text == NULL || strcasecmp(text, "wait") != 0))
+		qd_group_refuse_value(r, m, QD_KEY_START_AT, node);
+	r->farms[g - r->groups].start_at = node;
+}
+
+static void refuse(struct qd_group_read *r, const struct qd_table *t, const struct qd_table_group *g,
+		   const yaml_node_t *at)
+{
+	const struct qd_table_resource *stopped = qd_table_unsuspendable(t, g);
+	const char *name = qd_table_text(t, g->name);
+	const struct qd_conf_mark mark = qd_conf_tree_mark(r->tree, at);
+	if (stopped != NULL)
+		qd_conf_tree_message(
+			r->tree, mark,
+			"groups.%s.start_at: expected wait, because %s cannot be suspended; remove "
+			"this key, or set `on_quorum_loss: suspend` if that is nothing but its processes",
+			name, qd_table_text(t, stopped->name));
+	else if (!qd_table_is_keyed(t, g))
+		qd_conf_tree_message(
+			r->tree, mark,
+			"groups.%s.start_at: expected wait, because not all its resources but addresses "
+			"need an ocf:quorumd:disk; remove this key, or complete their `needs`",
+			name);
+	else
+		qd_conf_tree_message(
+			r->tree, mark,
+			"groups.%s.start_at: expected wait, because `after`, `apart` or `together` "
+			"relates it to another group; remove this key",
+			name);
+}
+
+bool qd_start_at_check(struct qd_group_read *r, const struct qd_table *t)
+{
+	const uint32_t before = r->tree->messages->count;
+	uint32_t written = 0; /* the instances of a farm are one group there */
+	for (uint32_t i = 0; i < t->group_count; i++) {
+		const struct qd_table_group *g = &qd_table_groups(t)[i];
+		written += i > 0 && (g->farm == 0 || g->farm != g[-1].farm) ? 1 : 0;
+		if (g->at_challenge != 0 && !qd_table_starts_at_challenge(t, g))
+			refuse(r, t, g, r->farms[written].start_at);
+	}
+	return r->tree->messages->count == before;
+}
