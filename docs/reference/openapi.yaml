@@ -365,6 +365,16 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Reply"}
         default: {$ref: "#/components/responses/Refusal"}
+  /v1/nodes/{name}/stop:
+    parameters: [{$ref: "#/components/parameters/name"}]
+    post:
+      operationId: stopNode
+      summary: Begin to shut quorumd down on a node
+      tags: [socket]
+      x-root: true
+      responses:
+        "200": {$ref: "#/components/responses/Reply"}
+        default: {$ref: "#/components/responses/Refusal"}
   /v1/groups/{name}/remove:
     parameters: [{$ref: "#/components/parameters/name"}]
     post:
@@ -507,6 +517,7 @@ paths:
               type: object
               additionalProperties: false
               properties:
+                group: {type: string, description: Only this group or farm.}
                 from: {$ref: "#/components/schemas/From"}
                 dry_run: {$ref: "#/components/schemas/DryRun"}
       responses:
@@ -526,6 +537,7 @@ paths:
               type: object
               additionalProperties: false
               properties:
+                group: {type: string, description: Only this group or farm.}
                 is_off: {type: boolean, description: That machine is switched off.}
                 from: {$ref: "#/components/schemas/From"}
                 dry_run: {$ref: "#/components/schemas/DryRun"}
@@ -677,6 +689,42 @@ paths:
               additionalProperties: false
               properties:
                 names: {type: array, items: {type: string}}
+                from: {$ref: "#/components/schemas/From"}
+                dry_run: {$ref: "#/components/schemas/DryRun"}
+      responses:
+        "200": {$ref: "#/components/responses/Order"}
+        default: {$ref: "#/components/responses/OrderRefusal"}
+  /v1/cluster/stop:
+    post:
+      operationId: stopCluster
+      summary: Stop all groups until the cluster is started
+      tags: [socket]
+      x-root: true
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                from: {$ref: "#/components/schemas/From"}
+                dry_run: {$ref: "#/components/schemas/DryRun"}
+      responses:
+        "200": {$ref: "#/components/responses/Order"}
+        default: {$ref: "#/components/responses/OrderRefusal"}
+  /v1/cluster/start:
+    post:
+      operationId: startCluster
+      summary: Start the groups that were stopped with the cluster
+      tags: [socket]
+      x-root: true
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
                 from: {$ref: "#/components/schemas/From"}
                 dry_run: {$ref: "#/components/schemas/DryRun"}
       responses:
@@ -1403,6 +1451,8 @@ components:
         owners: {$ref: "#/components/schemas/Strings"}
         preferred_owners: {$ref: "#/components/schemas/Strings"}
         random_seed: {type: [integer, "null"]}
+        start_at: {enum: [wait, challenge]}
+        stopped_with_cluster: {type: boolean}
         priority: {type: integer}
         anti_affinity_class_names: {$ref: "#/components/schemas/Strings"}
         apart: {$ref: "#/components/schemas/Strings"}

@@ -37,7 +37,8 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 	[QD_KEY_WANTED] = {"wanted", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"online or offline", "online",
 		".Cm offline\nstops the group and keeps it stopped, also after a restart of the cluster.\nSet by\n"
-		".Ql quorumctl group stop ."},
+		".Ql quorumctl group stop .\n.Ql quorumctl cluster stop\nwrites\n.Cm " QD_WANTED_WITH_CLUSTER " ,\n"
+		"which\n.Ql quorumctl cluster start\nends."},
 	[QD_KEY_FAILBACK] = {"failback", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"never, immediately, or hours of the day as in 22-6", "never",
 		"When the group moves back to its best available owner, after that has returned or has been resumed.\n"

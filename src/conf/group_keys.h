@@ -8,6 +8,13 @@
 
 #include <stdio.h>
 
+#define QD_WANTED_WITH_CLUSTER "offline-with-cluster"
+
+static inline const char *qd_group_wanted_word(const struct qd_table_group *g)
+{
+	return g->wanted != 0 ? "online" : g->with_cluster != 0 ? QD_WANTED_WITH_CLUSTER : "offline";
+}
+
 /* In the order of the manual, and of what is written. */
 enum qd_group_key {
 	/* of a group */

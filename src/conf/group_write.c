@@ -312,7 +312,7 @@ static bool add_value(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 	if (key == QD_KEY_MODE)
 		return add_word(y, g->farm != 0 ? "farm" : "failover", g->farm == 0);
 	if (key == QD_KEY_WANTED)
-		return add_word(y, g->wanted != 0 ? "online" : "offline", g->wanted != 0);
+		return add_word(y, qd_group_wanted_word(g), g->wanted != 0);
 	if (key == QD_KEY_FAILBACK)
 		return add_hours(y, g->failback);
 	if (key == QD_KEY_START_AT)

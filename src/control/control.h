@@ -59,7 +59,8 @@ enum qd_control_ask {
 	QD_ASK_GROUPS_HERE,    /* as QD_ASK_GROUPS, and no other node is asked for what failed there */
 	QD_ASK_RECORD, /* `order` has ended in quorum-api with `outcome`: for the audit log; not answered */
 	QD_ASK_DISKS, /* answered by QD_ANSWER_OUTPUT: of each node a line "NODE-ID -", then lines "NODE-ID WWID" */
-	QD_ASK_RESTART, /* `resource` of `group` where it runs; "": all of the group */
+	QD_ASK_RESTART,	  /* `resource` of `group` where it runs; "": all of the group */
+	QD_ASK_NODE_STOP, /* quorumd of node `to` shuts down */
 	QD_ASK_COUNT,
 };
 
@@ -297,6 +298,7 @@ struct qd_control_calls {
 	void (*resource_order)(void *context, const char *group, const char *resource, bool reset);
 	void (*restart)(void *context, const char *group, const char *resource);
 	void (*restart_node)(void *context, uint32_t node); /* QD_ASK_RESTART without a group */
+	void (*stop_node)(void *context, uint32_t node);
 	void (*output)(void *context, const char *group, const char *resource);
 	void (*disks)(void *context);
 	/* No order, and answered at once: what qd_shell_groups_show() writes. A qd_control_write_fn. */

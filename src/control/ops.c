@@ -138,6 +138,7 @@ static bool can_do(const struct qd_control_calls *c, enum qd_control_ask ask)
 		[QD_ASK_GROUP_ORDER] = c->group_order != NULL,
 		[QD_ASK_RESOURCE_ORDER] = c->resource_order != NULL,
 		[QD_ASK_RESTART] = c->restart != NULL,
+		[QD_ASK_NODE_STOP] = c->stop_node != NULL,
 		[QD_ASK_OUTPUT] = c->output != NULL,
 		[QD_ASK_DISKS] = c->disks != NULL,
 	};
@@ -179,6 +180,9 @@ static void dispatch(struct qd_control_server *s, const struct qd_control_operat
 		else
 			c->restart_node(c->context, r->to);
 		return;
+	case QD_ASK_NODE_STOP:
+		c->stop_node(c->context, r->to);
+		return;
 	case QD_ASK_DISKS:
 		c->disks(c->context);
 		return;
@@ -202,7 +206,7 @@ static bool is_roots(enum qd_control_ask ask)
 {
 	return ask == QD_ASK_CHANGE || ask == QD_ASK_FORCE || ask == QD_ASK_GROUP_ORDER ||
 	       ask == QD_ASK_RESOURCE_ORDER || ask == QD_ASK_RESTART || ask == QD_ASK_OUTPUT ||
-	       ask == QD_ASK_DISKS;
+	       ask == QD_ASK_DISKS || ask == QD_ASK_NODE_STOP;
 }
 
 /* False: *reply says why not. */

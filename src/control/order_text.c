@@ -32,8 +32,9 @@ bool qd_order_text(const struct qd_control_request *r, const struct qd_control_s
 	else if (r->ask == QD_ASK_RESOURCE_ORDER)
 		(void)snprintf(to, QD_AUDIT_ORDER_MAX, "resource %s %s/%s", r->reset ? "reset" : "fail",
 			       r->group, r->resource);
-	else if (r->ask == QD_ASK_RESTART && r->group[0] == '\0')
-		(void)snprintf(to, QD_AUDIT_ORDER_MAX, "node restart%s",
+	else if (r->ask == QD_ASK_NODE_STOP || (r->ask == QD_ASK_RESTART && r->group[0] == '\0'))
+		(void)snprintf(to, QD_AUDIT_ORDER_MAX, "node %s%s",
+			       r->ask == QD_ASK_RESTART ? "restart" : "stop",
 			       target + strnlen(target, strlen(" --to")));
 	else if (r->ask == QD_ASK_RESTART && r->resource[0] != '\0')
 		(void)snprintf(to, QD_AUDIT_ORDER_MAX, "resource restart %s/%s", r->group, r->resource);

@@ -150,6 +150,7 @@ static void take_request(struct qd_control_server *s, struct qd_control_client *
 	case QD_ASK_GROUP_ORDER:
 	case QD_ASK_RESOURCE_ORDER:
 	case QD_ASK_RESTART:
+	case QD_ASK_NODE_STOP:
 	case QD_ASK_OUTPUT:
 	case QD_ASK_DISKS:
 	case QD_ASK_RECORD:

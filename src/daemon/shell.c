@@ -228,6 +228,7 @@ int qd_shell_run(struct qd_shell *s)
 		wake = qd_mono_min(wake, qd_mono_min(qd_validator_deadline(s->validator),
 						     qd_shell_watchdog_deadline(s)));
 		wake = qd_mono_min(wake, qd_mono_min(restart_at, qd_control_server_deadline(s->control)));
+		wake = qd_mono_min(wake, qd_shell_poll_stop(s));
 		if (s->net != NULL)
 			wake = qd_mono_min(wake, cluster_deadline(s));
 		if (s->queue_count > 0)

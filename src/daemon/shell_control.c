@@ -126,6 +126,7 @@ int qd_shell_open_control(struct qd_shell *s)
 		calls.resource_order = qd_shell_order_resource;
 		calls.restart = qd_shell_order_restart;
 		calls.restart_node = qd_shell_order_node_restart;
+		calls.stop_node = qd_shell_order_node_stop;
 		calls.refresh = qd_shell_refresh_groups;
 		calls.disks = qd_shell_ask_disks;
 		calls.output = qd_shell_ask_output;

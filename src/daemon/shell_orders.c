@@ -98,6 +98,8 @@ static struct qd_control_reply execute(struct qd_shell *s, const struct qd_rpc_r
 	struct qd_control_reply r = {.reply = QD_REPLY_FAILED};
 	if (order->kind == QD_RPC_NODE_RESTART)
 		return qd_shell_restart_by_order(s);
+	if (order->kind == QD_RPC_NODE_STOP)
+		return qd_shell_stop_by_order(s);
 	const struct qd_order o = {.kind = order->kind == QD_RPC_RESTART ? QD_ORDER_RESOURCE_RESTART
 					   : order->reset		 ? QD_ORDER_RESOURCE_RESET
 									 : QD_ORDER_RESOURCE_FAIL,
@@ -169,6 +171,7 @@ bool qd_shell_open_orders(struct qd_shell *s)
 	qd_rpc_serve(s->rpc, QD_RPC_RESOURCE, on_request, s);
 	qd_rpc_serve(s->rpc, QD_RPC_RESTART, on_request, s);
 	qd_rpc_serve(s->rpc, QD_RPC_NODE_RESTART, on_request, s);
+	qd_rpc_serve(s->rpc, QD_RPC_NODE_STOP, on_request, s);
 	return true;
 }
 
@@ -251,11 +254,20 @@ void qd_shell_order_restart(void *context, const char *group, const char *resour
 					 group);
 }
 
-void qd_shell_order_node_restart(void *context, uint32_t node)
+static void order_node(struct qd_shell *s, uint32_t node, enum qd_rpc_kind kind)
 {
-	struct qd_shell *s = context;
 	if (node >= QD_NODE_ID_MIN && node <= QD_NODE_ID_MAX && qd_set_has(s->conf.members, node))
-		order_resource(s, node, (struct qd_rpc_request){.kind = QD_RPC_NODE_RESTART});
+		order_resource(s, node, (struct qd_rpc_request){.kind = kind});
 	else
 		qd_control_server_reply(s->control, QD_REPLY_NO_SUCH_NODE);
+}
+
+void qd_shell_order_node_restart(void *context, uint32_t node)
+{
+	order_node(context, node, QD_RPC_NODE_RESTART);
+}
+
+void qd_shell_order_node_stop(void *context, uint32_t node)
+{
+	order_node(context, node, QD_RPC_NODE_STOP);
 }

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The daemon's signals, and the order that stands for one. */
+/* The daemon's signals, and the orders that stand for them. */
 #include "daemon/shell_state.h"
 
 #include <signal.h>
 #include <stdlib.h>
 #include <systemd/sd-daemon.h>
+
+enum { REPLY_MS = 100 }; /* for the reply to an order that ends this process */
 
 static void on_terminate(void *context, int number)
 {
@@ -52,7 +54,6 @@ static void on_restart(void *context, int number)
 
 struct qd_control_reply qd_shell_restart_by_order(struct qd_shell *s)
 {
-	enum { REPLY_MS = 100 };
 	/* NOLINTNEXTLINE(concurrency-mt-unsafe): nobody sets variables */
 	const bool is_supervised = getenv("INVOCATION_ID") != NULL;
 	if (!s->conf.has_groups || s->runner.fd < 0)
@@ -68,6 +69,19 @@ struct qd_control_reply qd_shell_restart_by_order(struct qd_shell *s)
 	on_restart(s, SIGUSR2);
 	s->replied_by = qd_mono_add(qd_clock_now(), qd_span_ms(REPLY_MS));
 	return (struct qd_control_reply){.reply = QD_REPLY_DONE};
+}
+
+struct qd_control_reply qd_shell_stop_by_order(struct qd_shell *s)
+{
+	s->stops_at = qd_mono_add(qd_clock_now(), qd_span_ms(REPLY_MS));
+	return (struct qd_control_reply){.reply = QD_REPLY_DONE};
+}
+
+struct qd_mono qd_shell_poll_stop(struct qd_shell *s)
+{
+	if (s->stops_at.ns != 0 && qd_mono_reached(qd_clock_now(), s->stops_at))
+		on_terminate(s, SIGTERM);
+	return s->stops_at.ns != 0 && !s->shutting_down ? s->stops_at : QD_NEVER;
 }
 
 static struct {

@@ -41,7 +41,8 @@ struct qd_shell {
 	/* How the daemon ends: */
 	bool shutting_down;
 	struct qd_mono shutdown_at;
-	bool reload_is_due; /* SIGHUP, and the validator has not been asked yet */
+	struct qd_mono stops_at; /* by an order; 0: there is none */
+	bool reload_is_due;	 /* SIGHUP, and the validator has not been asked yet */
 	struct qd_mono
 		replied_by; /* a restart that was ordered waits until its reply has left; 0: it was a signal */
 	bool restarts;	    /* it leaves the groups to the next start */
@@ -171,6 +172,7 @@ void qd_shell_order_group(void *shell, const char *group, bool reset, uint32_t t
 void qd_shell_order_resource(void *shell, const char *group, const char *resource, bool reset);
 void qd_shell_order_restart(void *shell, const char *group, const char *resource);
 void qd_shell_order_node_restart(void *context, uint32_t node);
+void qd_shell_order_node_stop(void *context, uint32_t node);
 void qd_shell_execute_forwarded(void *shell, const struct qd_rpc_request *order, const char *text,
 				size_t len_bytes);
 /* The id of a group, which has that resource unless it is NULL. 0: there is none, and the client's request of that kind is refused. */
@@ -196,6 +198,9 @@ void qd_shell_dump_steps(const struct qd_shell *s); /* writes the flight recorde
 int qd_shell_watch_signals(struct qd_shell *s); /* 0 or a negative errno */
 /* As SIGUSR2, but quorumd ends with a status that its unit counts as a success. */
 struct qd_control_reply qd_shell_restart_by_order(struct qd_shell *s);
+struct qd_control_reply qd_shell_stop_by_order(struct qd_shell *s);
+/* Begins the shutdown that was ordered once its reply has left. When that is due; QD_NEVER: it is not. */
+struct qd_mono qd_shell_poll_stop(struct qd_shell *s);
 void qd_shell_unwatch_signals(void);
 
 /* shell_show.c */

@@ -78,7 +78,8 @@ struct qd_table_group {
 	uint32_t count;
 	uint64_t owners;		  /* as they are written; see qd_table_owners() */
 	uint8_t preferred[QD_OWNERS_MAX]; /* ids, the best first; 0: no more */
-	uint16_t wanted;		  /* 0: it is to be offline */
+	uint8_t wanted;			  /* 0: it is to be offline */
+	uint8_t with_cluster;		  /* 1: that is by "quorumctl cluster stop" */
 	uint16_t at_challenge;		  /* as it is written; see qd_table_starts_at_challenge() */
 	uint32_t line;
 	struct qd_span retry_period; /* a node that gave it up is banned for so long */

@@ -30,6 +30,8 @@ static bool edit(struct qd_draft *d)
 	static bool (*const edits[QD_VERB_COUNT])(struct qd_draft *) = {
 		[QD_VERB_GROUP_START] = qd_draft_wanted,
 		[QD_VERB_GROUP_STOP] = qd_draft_wanted,
+		[QD_VERB_CLUSTER_STOP] = qd_draft_all_wanted,
+		[QD_VERB_CLUSTER_START] = qd_draft_all_wanted,
 		[QD_VERB_GROUP_OWNERS] = qd_draft_owners,
 		[QD_VERB_GROUP_ADD] = qd_draft_group_add,
 		[QD_VERB_NODE_PAUSE] = qd_draft_pause,

@@ -71,6 +71,7 @@ uint32_t qd_draft_node(struct qd_draft *d, const char *name);
 bool qd_draft_find_group(struct qd_draft *d);					    /* sets d->group */
 bool qd_draft_find_resource(struct qd_draft *d, const char *name, uint32_t *index); /* in d->group */
 bool qd_draft_wanted(struct qd_draft *d);
+bool qd_draft_all_wanted(struct qd_draft *d); /* cluster stop and start */
 bool qd_draft_owners(struct qd_draft *d);
 bool qd_draft_group_add(struct qd_draft *d);
 bool qd_draft_group_remove(struct qd_draft *d);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Orders about the settings `groups` and `scripts`. */
+#include "conf/group_keys.h"
 #include "conf/groups.h"
 #include "conf/scripts.h"
 #include "conf/value.h"
@@ -88,7 +89,23 @@ bool qd_draft_wanted(struct qd_draft *d)
 	d->resource = d->group->count == 1 && all[0].rule.off == 0 ? NULL : name;
 	if (d->resource != NULL)
 		return set_resource(d, i);
+	if (d->group->with_cluster != 0 && d->verb == QD_VERB_GROUP_STOP) /* it stays so at a cluster start */
+		return qd_draft_set_text(d, QD_PATH("groups", d->name, "wanted"), "offline");
 	return set_wanted(d, QD_PATH("groups", d->name, "wanted"), d->group->wanted != 0);
+}
+
+bool qd_draft_all_wanted(struct qd_draft *d)
+{
+	bool good = true;
+	for (uint32_t i = 0; good && i < d->groups->group_count; i = next_entry(d, i)) {
+		const struct qd_table_group *g = group_at(d, i);
+		if (d->verb == QD_VERB_CLUSTER_STOP && g->wanted != 0)
+			good = qd_draft_leave_usual(d, QD_PATH("groups", key_of(d, g), "wanted"),
+						    QD_WANTED_WITH_CLUSTER, "online");
+		else if (d->verb == QD_VERB_CLUSTER_START && g->with_cluster != 0)
+			good = qd_draft_restore_usual(d, QD_PATH("groups", key_of(d, g), "wanted"), "online");
+	}
+	return good;
 }
 
 /* ------------------------------------------------ owners */
@@ -251,6 +268,9 @@ bool qd_draft_forget_owner(struct qd_draft *d)
 
 static bool is_concerned(const struct qd_draft *d, const struct qd_table_group *g)
 {
+	const char *only = json_string_value(json_object_get(d->body, "group"));
+	if (only != NULL && strcmp(only, key_of(d, g)) != 0)
+		return false;
 	/* The second step leaves alone what was put into maintenance again since the first. */
 	if (d->verb == QD_VERB_MAINTENANCE_OFF)
 		return g->maintenance == d->node && (d->at_once || d->ending == (g->maintenance_ends == 0));
@@ -262,8 +282,13 @@ static bool is_concerned(const struct qd_draft *d, const struct qd_table_group *
 bool qd_draft_maintenance(struct qd_draft *d)
 {
 	char text[QD_CONF_NAME_MAX + 8];
+	const char *only = json_string_value(json_object_get(d->body, "group"));
 	d->node = qd_draft_node(d, d->name);
 	if (d->node == 0)
+		return false;
+	d->result =
+		only != NULL ? qd_shown_entry(&d->conf, d->groups, only, &d->group, d->why) : QD_RESULT_DONE;
+	if (d->result != QD_RESULT_DONE)
 		return false;
 	(void)snprintf(text, sizeof(text), "%s%s", d->ending ? "ending " : "", d->conf.nodes[d->node].name);
 	const char *value = d->verb == QD_VERB_MAINTENANCE_ON || d->ending ? text : NULL;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Carries what operators have stopped, paused or put into maintenance over into a whole new text. For a node, group or
  * resource that exists already, the text's own word on that does not count. */
+#include "conf/group_keys.h"
 #include "order/draft.h"
 
 #include <string.h>
@@ -63,9 +64,8 @@ bool qd_draft_keep_state(struct qd_draft *d, const struct qd_splice *in_force)
 			continue;
 		json_t *node = qd_splice_get(in_force, QD_PATH("groups", key, "maintenance"));
 		rc |= json_object_set(maintenance, key, node != NULL ? node : json_null());
-		if (was->wanted != is->wanted)
-			rc |= json_object_set_new(wanted, key,
-						  json_string(was->wanted != 0 ? "online" : "offline"));
+		if (was->wanted != is->wanted || was->with_cluster != is->with_cluster)
+			rc |= json_object_set_new(wanted, key, json_string(qd_group_wanted_word(was)));
 		good = keep_resources(d, was, is);
 	}
 	good = good && (rc == 0 || qd_draft_refuse(d, QD_RESULT_FAILED, "out of memory")) &&

@@ -282,6 +282,14 @@ static bool is_early(const json_t *document)
 	return false;
 }
 
+/* The order is about that group: it names none, or this one or its farm. */
+static bool concerns(const struct qd_job *j, const json_t *group)
+{
+	const char *only = json_string_value(json_object_get(j->body, "group"));
+	const char *farm = qd_shown_farm(group);
+	return only == NULL || strcmp(only, farm != NULL ? farm : qd_text_at(group, "name")) == 0;
+}
+
 /* All groups that are in maintenance there are unsupervised, or none of them is, as the leader has heard. The node that is asked
  * takes a maintenance only once it is agreed and read: until then it shows the groups as they were. */
 static bool has_taken(const struct qd_job *j, const json_t *groups)
@@ -290,7 +298,7 @@ static bool has_taken(const struct qd_job *j, const json_t *groups)
 	for (size_t i = 0; i < json_array_size(groups); i++) {
 		const json_t *g = json_array_get(groups, i);
 		const json_t *alone = json_object_get(g, "left_alone"); /* null: not all have said it yet */
-		if (strcmp(qd_text_at(g, "maintenance"), node_of(j)) == 0 &&
+		if (strcmp(qd_text_at(g, "maintenance"), node_of(j)) == 0 && concerns(j, g) &&
 		    !(j->ending ? json_is_false(alone) : json_is_true(alone)))
 			return false;
 	}
@@ -310,7 +318,7 @@ static const char *leftover(const struct qd_job *j, const char *state)
 	const json_t *groups = json_object_get(j->groups, "groups");
 	for (size_t i = 0; j->verb == QD_VERB_MAINTENANCE_ON && i < json_array_size(groups); i++) {
 		const json_t *g = json_array_get(groups, i);
-		if (strcmp(qd_text_at(g, "stops_on"), node_of(j)) == 0 &&
+		if (strcmp(qd_text_at(g, "stops_on"), node_of(j)) == 0 && concerns(j, g) &&
 		    strcmp(qd_text_at(g, "state"), state) == 0)
 			return qd_text_at(g, "name");
 	}
@@ -321,6 +329,13 @@ static json_t *print_maintenance(const struct qd_job *j)
 {
 	const uint32_t count = j->draft->count;
 	const char *are = count == 1 ? " is" : "s are";
+	const char *only = json_string_value(json_object_get(j->body, "group"));
+	if (only != NULL && count > 0 && j->verb == QD_VERB_MAINTENANCE_ON)
+		return json_sprintf(
+			"%s is in maintenance on %s. \"quorumctl maintenance off --group %s\" ends it", only,
+			node_of(j), only);
+	if (only != NULL && count == 0)
+		return json_sprintf("the maintenance of %s on %s is unchanged", only, node_of(j));
 	if (j->verb == QD_VERB_MAINTENANCE_OFF)
 		return count == 0 ? json_sprintf("nothing is in maintenance on %s", node_of(j))
 				  : json_sprintf("%u group%s supervised again", count, are);

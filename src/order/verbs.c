@@ -45,8 +45,10 @@ static const struct {
 			       {"addresses", LIST | REQUIRED},
 			       {"weight", NUMBER}}},
 	[QD_VERB_NODE_REMOVE] = {"node remove", "/v1/nodes/*/remove", {{NULL, 0}}},
-	[QD_VERB_MAINTENANCE_ON] = {"maintenance on", "/v1/nodes/*/maintenance/on", {{NULL, 0}}},
-	[QD_VERB_MAINTENANCE_OFF] = {"maintenance off", "/v1/nodes/*/maintenance/off", {{"is_off", SWITCH}}},
+	[QD_VERB_MAINTENANCE_ON] = {"maintenance on", "/v1/nodes/*/maintenance/on", {{"group", TEXT}}},
+	[QD_VERB_MAINTENANCE_OFF] = {"maintenance off",
+				     "/v1/nodes/*/maintenance/off",
+				     {{"is_off", SWITCH}, {"group", TEXT}}},
 	[QD_VERB_QUORUM_SET] = {"quorum set",
 				"/v1/quorum/set",
 				{{"model", TEXT},
@@ -75,6 +77,8 @@ static const struct {
 	[QD_VERB_RESOURCE_REMOVE] = {"resource remove",
 				     "/v1/groups/*/resources/remove",
 				     {{"resource", TEXT | REQUIRED}}},
+	[QD_VERB_CLUSTER_STOP] = {"cluster stop", "/v1/cluster/stop", {{NULL, 0}}},
+	[QD_VERB_CLUSTER_START] = {"cluster start", "/v1/cluster/start", {{NULL, 0}}},
 };
 
 static const struct qd_result_codes RESULTS[QD_RESULT_COUNT] = {
@@ -232,6 +236,8 @@ void qd_verb_text(enum qd_verb verb, const char *name, json_t *body, char *to, s
 		append(text, " ", "--drain");
 	if (json_is_true(json_object_get(body, "is_off")))
 		append(text, " ", "--is-off");
+	if (qd_text_at(body, "group")[0] != '\0')
+		append(text, " --group ", qd_text_at(body, "group"));
 	if (qd_text_at(body, "to")[0] != '\0')
 		append(text, " --to ", qd_text_at(body, "to"));
 	for (void *i = json_object_iter(scripts); i != NULL; i = json_object_iter_next(scripts, i))

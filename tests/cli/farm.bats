@@ -135,6 +135,7 @@ edited() {
   ctl 3 config show | grep 'previous_on: \[beta, gamma\]'
   ctl 3 group stop db
   serves beta gamma
+  ctl 3 status --json | gojq -e '[.warnings[] | select(.code == "farm-half-changed")] | length == 2'
 
   : >"$T/stops"
   ctl 2 resource set web/server "script=$T/other" --yes

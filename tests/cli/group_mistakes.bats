@@ -212,6 +212,19 @@ kill_runner_and_spare() {
   [[ $output == *'b.recover: expected that all it needs is behind_disk, found a'* ]]
 }
 
+@test "only a suspendable group behind a disk, without constraints, starts at the challenge" {
+  disk="disk: {type: 'ocf:quorumd:disk', parameters: {wwid: naa.1}}"
+  while IFS='|' read -r keys resource text; do
+    run -78 apply "s|^  db:.*|  db: {wanted: offline, $keys, resources: {$disk, it: {$resource}}}|"
+    grep -E "[0-9]:[0-9]+: groups.db.start_at: .*$text" <<<"$output"
+  done <<END
+start_at: soon|command: /bin/true, needs: disk|expected wait or challenge
+start_at: challenge|script: $T/agent, needs: disk|it cannot be suspended
+start_at: challenge|command: /bin/true|need an ocf:quorumd:disk
+start_at: challenge, after: web|command: /bin/true, needs: disk|relates it to another group
+END
+}
+
 @test "a node that runs a group is not removed" {
   run -1 ctl 1 node remove beta --yes
   [[ $output == *'beta runs web: "quorumctl node pause beta --drain" first' ]]

@@ -446,6 +446,27 @@ def member_returns(rig, _):
         need([c for c in rig.read('calls') if c[-1] == 'start'] == [['gamma', 'start']], 'the disk: %s' % rig.read('calls'))
 
 
+def at_challenge(folder):
+    web = json.loads(behind_disk(folder))['web']
+    del web['resources']['disk']['recover']
+    return json.dumps({'web': {**web, 'start_at': 'challenge', 'owners': ['gamma', 'alpha']},
+                       'plain': {'command': '/bin/sleep 1d', 'owners': ['gamma', 'alpha'], 'preferred_owners': ['gamma'], 'priority': 'high'}})
+
+
+@case('a group that starts at the challenge begins before one that waits, and after its copy is frozen', plan_of(groups=at_challenge))
+def starts_at_challenge(rig, note):
+    rig.start_all()
+    alpha, gamma = rig.nodes[1], rig.nodes[3]
+    for group in ('web', 'plain'):
+        gamma.wait_line('quorum-runner: %s is online$' % group, rig.limit())
+    rig.settle()
+    at = rig.isolate(3)
+    frozen, _ = gamma.wait_line('web.* is suspended', rig.limit(), at)
+    web, plain = (alpha.wait_line('group %s: started here' % group, rig.limit(), at)[0] for group in ('web', 'plain'))
+    need(frozen < web < plain - rig.times.renew / 3, 'frozen at %.0f, started at %.0f and %.0f' % (frozen, web, plain))
+    note('%.0f ms sooner' % (plain - web))
+
+
 @case('quorumd and the runner are killed together, and another node takes over', plan_of(renew_ms=1000))
 def both_end(rig, note):
     rig.up()

@@ -78,6 +78,31 @@ def all_shut_down(rig, note):
     note('all off after %.0f ms' % (rig.now() - at))
 
 
+@cases('after a cluster stop, either node starts the cluster with the tiebreaker', pair('node_and_witness'), pair('node_and_disk'), always=2)
+def cluster_stop(rig, _):
+    up(rig)
+    stays, *starts = GROUPS
+    need(rig.nodes[1].ctl('group', 'stop', stays)[0] == 0, 'no stop of %s' % stays)
+    for asked, boots in ((1, 2), (1, 1)):
+        rig.settle()
+        wait_for(lambda: all(node['vote'] for node in rig.nodes[1].status()['nodes']), rig.limit(), 'all votes')
+        text = rig.nodes[asked].ctl('config', 'show')[1]
+        need(rig.nodes[asked].ctl('cluster', 'stop')[0] == 64, 'it has not asked')
+        status, said = rig.nodes[asked].ctl('cluster', 'stop', '--yes')
+        need(status == 0 and 'in any order' in said, said)
+        for node in rig.nodes.values():
+            node.finish()
+        wait_for(lambda: not any(rig.where(group) for group in GROUPS), rig.limit(), 'the last sign of life to be old')
+        node = rig.nodes[boots]
+        node.start()
+        wait_for(lambda n=node: 'cluster start' in n.ctl('status')[1] and n.status()['quorum']['quorate'], rig.limit(), 'a quorum')
+        status, said = node.ctl('cluster', 'start')
+        need(status == 0 and node.ctl('config', 'show')[1] == text, said)
+        need(all(rig.wait_where(group) == node.name for group in starts) and not rig.where(stays), 'other groups run than before')
+        rig.start_all([3 - boots])
+        rig.wait_view([1, 2])
+
+
 @case('a node that was removed while it was off boots first, and releases the disk', Plan(3, 'disk_only', groups=two_groups))
 def removed_boots_first(rig, _note):
     up(rig)

@@ -8,10 +8,10 @@ static const struct {
 	enum qd_rpc_kind kind;
 	uint8_t number;
 } KINDS[] = {
-	{QD_RPC_HANDOVER, 4},	   {QD_RPC_CHANGE, 5},	  {QD_RPC_GROUP, 9},	{QD_RPC_GROUP_ORDER, 11},
-	{QD_RPC_PRECHECK, 64},	   {QD_RPC_RESOURCE, 65}, {QD_RPC_REPORT, 66},	{QD_RPC_OUTPUT, 67},
-	{QD_RPC_AUDIT, 68},	   {QD_RPC_DISKS, 69},	  {QD_RPC_RESTART, 70}, {QD_RPC_VERSION, 71},
-	{QD_RPC_NODE_RESTART, 72},
+	{QD_RPC_HANDOVER, 4},	   {QD_RPC_CHANGE, 5},	   {QD_RPC_GROUP, 9},	 {QD_RPC_GROUP_ORDER, 11},
+	{QD_RPC_PRECHECK, 64},	   {QD_RPC_RESOURCE, 65},  {QD_RPC_REPORT, 66},	 {QD_RPC_OUTPUT, 67},
+	{QD_RPC_AUDIT, 68},	   {QD_RPC_DISKS, 69},	   {QD_RPC_RESTART, 70}, {QD_RPC_VERSION, 71},
+	{QD_RPC_NODE_RESTART, 72}, {QD_RPC_NODE_STOP, 73},
 };
 
 static void unknown_requests(void)

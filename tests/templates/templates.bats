@@ -65,7 +65,7 @@ prepare() {
 # start TEMPLATE GROUP
 start() {
   template "$1" |
-    sed "/^      disk:/d; /^        needs: disk$/d; s/ needs: disk,//; s|/etc/quorumd/|$T/|; s/^  $2:/&\n    preferred_owners: alpha/" >"$T/groups"
+    sed "/^      disk:/d; /^    start_at:/d; /^        needs: disk$/d; s/ needs: disk,//; s|/etc/quorumd/|$T/|; s/^  $2:/&\n    preferred_owners: alpha/" >"$T/groups"
   views_conf node_majority alpha beta
   sed -i 's/renew: 500ms/renew: 3s/; s/same_subnet_delay: 100ms/same_subnet_delay: 500ms/' "$T"/n?/conf.yaml
   groups_start 1 2

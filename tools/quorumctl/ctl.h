@@ -55,6 +55,8 @@ qd_ctl_run qd_ctl_config_edit_run;
 qd_ctl_run qd_ctl_node_run;
 qd_ctl_run qd_ctl_node_restart_run;
 qd_ctl_run qd_ctl_cluster_restart_run;
+qd_ctl_run qd_ctl_cluster_stop_run;
+qd_ctl_run qd_ctl_cluster_start_run;
 qd_ctl_run qd_ctl_pause_run;
 qd_ctl_run qd_ctl_maintenance_run;
 qd_ctl_run qd_ctl_resume_run;

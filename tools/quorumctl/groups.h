@@ -71,6 +71,9 @@ int qd_groups_want(const struct qd_groups_ask *a, const char *name, bool online)
 /* group_add.c: `group add`. The exit status. */
 int qd_groups_add_run(int argc, char **argv);
 
+/* node_restart.c: orders the quorumd of that node to "restart" or "stop". The exit status, after a message. */
+int qd_ctl_node_order(const struct qd_groups_ask *a, const char *name, const char *what);
+
 /* restart.c */
 int qd_groups_restart_run(int argc, char **argv);
 int qd_resource_restart_run(int argc, char **argv);

@@ -8,6 +8,7 @@
 #   cd / && runuser -u postgres -- /usr/lib/postgresql/15/bin/initdb -D /srv/payroll/main
 groups:
   payroll:
+    start_at: challenge  # 2 s sooner; a hung node may answer a read meanwhile. Remove it if you relate this group to another.
     resources:
       disk: {type: "ocf:quorumd:disk", parameters: {device: /dev/disk/by-id/wwn-0x6001405a1b2c3d15}}
       files: {type: "ocf:quorumd:filesystem", needs: disk, parameters: {device: LABEL=payroll, directory: /srv/payroll}}

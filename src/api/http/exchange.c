@@ -50,6 +50,7 @@ static void find_kind(struct qd_exchange *x, const char *url, const char *method
 		{"/v1/groups/*/restart", "POST", QD_EXCHANGE_GROUPS_RESTART},
 		{"/v1/groups/*/output", "GET", QD_EXCHANGE_GROUPS_OUTPUT},
 		{"/v1/nodes/*/restart", "POST", QD_EXCHANGE_NODE_RESTART},
+		{"/v1/nodes/*/stop", "POST", QD_EXCHANGE_NODE_STOP},
 		{"/v1/disks", "GET", QD_EXCHANGE_DISKS},
 		{"/v1/history", "GET", QD_EXCHANGE_START_RECORDS},
 		{"/v1/quorum/force", "POST", QD_EXCHANGE_FORCE},
@@ -415,7 +416,8 @@ bool qd_exchange_is_roots(enum qd_exchange_kind kind)
 	return kind == QD_EXCHANGE_CHANGE || kind == QD_EXCHANGE_FORCE || kind == QD_EXCHANGE_GROUPS_MOVE ||
 	       kind == QD_EXCHANGE_GROUPS_RESET || kind == QD_EXCHANGE_GROUPS_FAIL ||
 	       kind == QD_EXCHANGE_GROUPS_RESTART || kind == QD_EXCHANGE_GROUPS_OUTPUT ||
-	       kind == QD_EXCHANGE_DISKS || kind == QD_EXCHANGE_NODE_RESTART || kind == QD_EXCHANGE_ORDER;
+	       kind == QD_EXCHANGE_DISKS || kind == QD_EXCHANGE_NODE_RESTART ||
+	       kind == QD_EXCHANGE_NODE_STOP || kind == QD_EXCHANGE_ORDER;
 }
 
 /* What an operator has asked for goes on in quorumd: only the answer was not waited for. */

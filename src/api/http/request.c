@@ -125,15 +125,15 @@ static bool read_node(const struct qd_exchange *x, const struct qd_control_snaps
 }
 
 /* Its path names a node in place of a group. */
-static bool read_node_restart(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
-			      struct qd_request *out, struct qd_request_problem *problem)
+static bool read_node_order(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
+			    struct qd_request *out, struct qd_request_problem *problem)
 {
 	json_t *body = qd_exchange_arguments(x);
 	const bool is_empty = json_is_object(body) && json_object_size(body) == 0;
 	json_decref(body);
 	memset(out->control.group, 0, sizeof(out->control.group));
 	out->control.to = node_of(snapshot, x->group);
-	if (!is_empty) /* with a key such as dry_run, its sender does not expect a restart */
+	if (!is_empty) /* with a key such as dry_run, its sender does not expect an effect */
 		return problem_is(problem, MHD_HTTP_BAD_REQUEST, "invalid", "expected no arguments");
 	return out->control.to != 0 || problem_is(problem, MHD_HTTP_NOT_FOUND, "no-such-node",
 						  "the configuration has no node of that name");
@@ -146,7 +146,7 @@ static bool read_resource(const struct qd_exchange *x, struct qd_request *out,
 	json_t *body = json_loadb(x->upload, x->upload_len, 0, NULL);
 	const json_t *v = json_object_get(body, "resource");
 	const char *name = json_string_value(v);
-	/* With a key such as dry_run, its sender does not expect a restart. */
+	/* With a key such as dry_run, its sender does not expect an effect. */
 	const bool restarts = x->kind == QD_EXCHANGE_GROUPS_RESTART;
 	const bool one = name != NULL && name[0] != '\0' && strlen(name) < sizeof(out->control.resource) &&
 			 (!restarts || json_object_size(body) == 1);
@@ -224,6 +224,7 @@ static const enum qd_control_ask ASKS[QD_EXCHANGE_COUNT] = {
 	[QD_EXCHANGE_GROUPS_RESTART] = QD_ASK_RESTART,
 	[QD_EXCHANGE_GROUPS_OUTPUT] = QD_ASK_OUTPUT,
 	[QD_EXCHANGE_NODE_RESTART] = QD_ASK_RESTART,
+	[QD_EXCHANGE_NODE_STOP] = QD_ASK_NODE_STOP,
 	[QD_EXCHANGE_DISKS] = QD_ASK_DISKS,
 };
 
@@ -260,7 +261,8 @@ static bool read_request(const struct qd_exchange *x, const struct qd_control_sn
 			       argument(x, "resource") != NULL ? argument(x, "resource") : "");
 		return true;
 	case QD_EXCHANGE_NODE_RESTART:
-		return read_node_restart(x, snapshot, out, problem);
+	case QD_EXCHANGE_NODE_STOP:
+		return read_node_order(x, snapshot, out, problem);
 	case QD_EXCHANGE_LOG:
 		return read_log(x, out, problem);
 	case QD_EXCHANGE_HANDOVER:

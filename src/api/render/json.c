@@ -93,15 +93,21 @@ static bool warn_degraded(const struct qd_control_snapshot *s, const struct qd_c
 			  json_t *warnings)
 {
 	char text[QD_WHY_TEXT_MAX];
-	bool any = false;
+	bool any = false, is_stopped = false;
 	for (uint32_t i = 0; g != NULL && i < g->count; i++) {
+		is_stopped = is_stopped || qd_control_group_definition(g, i)->with_cluster != 0;
 		const char *code = qd_why_group_is_degraded(g, i)    ? "resource-degraded"
 				   : qd_why_group_is_unchecked(g, i) ? "unchecked"
+				   : qd_why_group_is_outdated(g, i)  ? "farm-half-changed"
 								     : NULL;
 		if (code != NULL && qd_why_group(s, g, i, text, sizeof(text)))
 			any = qd_json_warn(warnings, code, json_string(qd_control_group_name(g, i)), "%s",
 					   text);
 	}
+	if (is_stopped)
+		any = qd_json_warn(
+			warnings, "cluster-stopped", NULL,
+			"Groups were stopped with the cluster. \"quorumctl cluster start\" starts them.");
 	return any;
 }
 

@@ -257,9 +257,11 @@ static json_t *whole_of(const struct qd_control_snapshot *s, const struct qd_con
 	(void)qd_why_group(s, g, i, text, sizeof(text)); /* "": there is nothing to say */
 	json_t *group = short_of(s, g, i);
 	json_t *rest = json_pack(
-		"{s:b,s:b,s:o,s:o,s:o,s:o,s:o,s:o,s:i,s:o,s:o,s:o,s:o,s:o,s:s,s:o,s:o,s:o,s:o,s:o,s:o}",
-		"ready", qd_why_is_ready(s, g, text_of(g, t->name)), "pending", qd_why_group_is_pending(g, i),
-		"maintenance", name_or_null(s, t->maintenance), "left_alone",
+		"{s:s,s:b,s:b,s:b,s:o,s:o,s:o,s:o,s:o,s:o,s:i,s:o,s:o,s:o,s:o,s:o,s:s,s:o,s:o,s:o,s:o,s:o,s:"
+		"o}",
+		"start_at", t->at_challenge != 0 ? "challenge" : "wait", "stopped_with_cluster",
+		t->with_cluster != 0, "ready", qd_why_is_ready(s, g, text_of(g, t->name)), "pending",
+		qd_why_group_is_pending(g, i), "maintenance", name_or_null(s, t->maintenance), "left_alone",
 		state->why == QD_WHY_UNREPORTED ? json_null()
 						: json_boolean(state->why == QD_WHY_MAINTENANCE),
 		"text", qd_json_text(text), "owners", owners_of(s, t), "preferred_owners", preferred_of(s, t),

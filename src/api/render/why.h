@@ -86,6 +86,8 @@ bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_g
 bool qd_why_group_is_degraded(const struct qd_control_groups *g, uint32_t i);
 /* It counts as online, but its last check had no result. */
 bool qd_why_group_is_unchecked(const struct qd_control_groups *g, uint32_t i);
+/* An instance that the change of its farm has not reached. */
+bool qd_why_group_is_outdated(const struct qd_control_groups *g, uint32_t i);
 
 /* The resource that this node's runner complains of; "": none. */
 const char *qd_why_group_culprit(const struct qd_control_groups *g, uint32_t i);

@@ -394,6 +394,16 @@ bool qd_why_group_is_unchecked(const struct qd_control_groups *g, uint32_t i)
 		reason == QD_REASON_NO_MEMORY);
 }
 
+/* The instance with the lowest id changes first. */
+bool qd_why_group_is_outdated(const struct qd_control_groups *g, uint32_t i)
+{
+	const struct qd_table_group *group = qd_control_group_definition(g, i), *first = group;
+	for (uint32_t k = i;
+	     k-- > 0 && group->farm != 0 && qd_control_group_definition(g, k)->farm == group->farm;)
+		first = qd_control_group_definition(g, k);
+	return group->first != first->first;
+}
+
 bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i,
 		  char *to, size_t cap_bytes)
 {
@@ -431,6 +441,14 @@ bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_g
 			qd_control_group_reason(g, i) == QD_REASON_NO_MEMORY ? ""
 									     : ", for a check has no result",
 			a.state->reason);
+	else if (group->with_cluster != 0)
+		explain(&a, "Group %s was stopped with the cluster. \"quorumctl cluster start\" starts it.",
+			a.name);
+	else if (qd_why_group_is_outdated(g, i))
+		explain(&a,
+			"Group %s has the previous settings of its farm. If their change has stopped, "
+			"correct it, or run \"quorumctl config rollback\".",
+			a.name);
 	if (qd_control_group_shown(g, i) == QD_GROUP_IS_PARTIAL)
 		explain_stopped(&a);
 	(void)qd_why_found_running(s, g, i, to, cap_bytes); /* `to` tells */

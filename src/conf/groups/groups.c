@@ -72,7 +72,8 @@ static void read_wanted(struct qd_group_read *r, const struct qd_group_map *m, s
 	const yaml_node_t *node = m->values[QD_KEY_WANTED];
 	const char *text = node != NULL ? qd_conf_tree_scalar(node) : "online";
 	g->wanted = text != NULL && strcasecmp(text, "online") == 0;
-	if (g->wanted == 0 && (text == NULL || strcasecmp(text, "offline") != 0))
+	g->with_cluster = text != NULL && strcasecmp(text, QD_WANTED_WITH_CLUSTER) == 0;
+	if (g->wanted == 0 && g->with_cluster == 0 && (text == NULL || strcasecmp(text, "offline") != 0))
 		qd_group_refuse_value(r, m, QD_KEY_WANTED, node);
 }
 

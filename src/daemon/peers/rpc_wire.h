@@ -24,6 +24,7 @@ enum qd_rpc_kind {
 	QD_RPC_RESTART = 70,	  /* of a resource that runs there, or of a whole group */
 	QD_RPC_VERSION = 71,	  /* which version runs there? The text of the reply "done" says it */
 	QD_RPC_NODE_RESTART = 72, /* of its quorumd, in place */
+	QD_RPC_NODE_STOP = 73,	  /* its quorumd shuts down */
 	QD_RPC_KIND_LIMIT,
 };
 

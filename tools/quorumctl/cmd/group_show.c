@@ -118,6 +118,8 @@ static void print_keys(const json_t *all, const json_t *g)
 	print_related("after", json_object_get(g, "after"));
 	print_related("together", json_object_get(g, "together"));
 	(void)printf("\n  on quorum loss: %s", qd_prop_text(g, "on_quorum_loss"));
+	if (qd_prop_is(g, "start_at", "challenge"))
+		(void)printf("; the next owner starts at the challenge");
 	(void)printf("\n  leader   %s\n", qd_prop_text(all, "leader"));
 }
 

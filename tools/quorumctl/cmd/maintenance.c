@@ -1,56 +1,112 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What runs on a node goes on while quorumd is restarted there: the configuration says so, so that nobody starts it
  * elsewhere. It ends in two steps: first the node takes its groups over again, then the others forget that it was so. */
+#include "os/print.h"
 #include "tools/quorumctl/ctl.h"
 #include "tools/quorumctl/groups.h"
 #include "tools/quorumctl/order.h"
 
 static struct qd_edit edit = {.quiet = true};
 
-/* `name` NULL: the node that is asked. */
-static int order(enum qd_verb verb, const char *name, bool is_off)
+/* At most one of `node` and `all`. Without any of the three, the node that is asked. */
+struct scope {
+	const char *node;
+	const char *group;
+	bool all;
+	bool is_off;
+};
+
+static int order_node(enum qd_verb verb, const char *node, const struct scope *s)
+{
+	return qd_ctl_order(
+		&edit, verb, node,
+		json_pack("{s:o*,s:s*}", "is_off", s->is_off ? json_true() : NULL, "group", s->group));
+}
+
+/* On each node that runs one of the groups, or has one in maintenance. */
+static int order_their_nodes(enum qd_verb verb, const json_t *groups, const struct scope *s)
+{
+	const char *key = verb == QD_VERB_MAINTENANCE_ON ? "node" : "maintenance";
+	const char *what = s->group != NULL ? s->group : "no group";
+	json_t *done = json_object();
+	int status = 0;
+	for (size_t i = 0; status == 0 && i < json_array_size(groups); i++) {
+		const char *node = qd_text_at(json_array_get(groups, i), key);
+		if (node[0] == '\0' || json_object_get(done, node) != NULL)
+			continue;
+		(void)json_object_set_new(done, node, json_true()); /* else that node gets the order again */
+		status = order_node(verb, node, s);
+	}
+	const bool found = json_object_size(done) > 0;
+	json_decref(done);
+	if (found)
+		return status;
+	if (verb == QD_VERB_MAINTENANCE_OFF) {
+		qd_print(stderr, "%s is %sin maintenance", what, s->group != NULL ? "not " : "");
+		return 0;
+	}
+	qd_ctl_complain("%s: %s runs%s, so nothing is put into maintenance", edit.command, what,
+			s->group != NULL ? " nowhere" : "");
+	return QD_CTL_DEGRADED;
+}
+
+static int order(enum qd_verb verb, const struct scope *s)
 {
 	const struct qd_groups_ask a = {.command = qd_verb_name(verb), .socket = edit.socket};
-	json_t *all = NULL;
-	int status = name == NULL ? qd_groups_get(&a, &all) : 0;
+	json_t *found = NULL;
 	edit.command = a.command;
-	if (status == 0)
-		status = qd_ctl_order(&edit, verb, name != NULL ? name : qd_text_at(all, "answers"),
-				      is_off ? json_pack("{s:b}", "is_off", true) : json_object());
-	json_decref(all);
+	if (s->all && (s->node != NULL || s->group != NULL))
+		return QD_CTL_MISUSE("%s: --all takes neither a node nor --group", a.command);
+	if (s->is_off && s->node == NULL && (s->all || s->group != NULL))
+		return QD_CTL_MISUSE("%s: --is-off needs the name of the node that is off", a.command);
+	if (s->node != NULL)
+		return order_node(verb, s->node, s);
+	int status = s->group != NULL ? qd_groups_get_named(&a, s->group, &found) : qd_groups_get(&a, &found);
+	if (status == 0 && (s->all || s->group != NULL))
+		status = order_their_nodes(verb, s->all ? json_object_get(found, "groups") : found, s);
+	else if (status == 0)
+		status = order_node(verb, qd_text_at(found, "answers"), s);
+	json_decref(found);
 	return status;
+}
+
+static int run(int argc, char **argv, enum qd_verb verb)
+{
+	struct scope s = {0};
+	const struct qd_ctl_option options[] = {{NULL, NULL, &s.node},
+						{"--group", NULL, &s.group},
+						{"--all", &s.all, NULL},
+						{"--json", &edit.json, NULL},
+						{"--socket", NULL, &edit.socket},
+						{"--is-off", &s.is_off, NULL}};
+	const int status = qd_ctl_options(argc, argv, options,
+					  QD_COUNT(options) - (verb == QD_VERB_MAINTENANCE_ON ? 1 : 0));
+	return status != 0 ? status : order(verb, &s);
 }
 
 static int run_on(int argc, char **argv)
 {
-	const char *name = NULL;
-	const struct qd_ctl_option options[] = {
-		{NULL, NULL, &name}, {"--json", &edit.json, NULL}, {"--socket", NULL, &edit.socket}};
-	const int status = qd_ctl_options(argc, argv, options, QD_COUNT(options));
-	return status != 0 ? status : order(QD_VERB_MAINTENANCE_ON, name, false);
+	return run(argc, argv, QD_VERB_MAINTENANCE_ON);
 }
 
 static int run_off(int argc, char **argv)
 {
-	const char *name = NULL;
-	bool is_off = false;
-	const struct qd_ctl_option options[] = {{NULL, NULL, &name},
-						{"--is-off", &is_off, NULL},
-						{"--json", &edit.json, NULL},
-						{"--socket", NULL, &edit.socket}};
-	const int status = qd_ctl_options(argc, argv, options, QD_COUNT(options));
-	return status != 0 ? status : order(QD_VERB_MAINTENANCE_OFF, name, is_off);
+	return run(argc, argv, QD_VERB_MAINTENANCE_OFF);
 }
 
+#define SCOPE_HELP                                                                                           \
+	"  --group GROUP  only this group or farm, wherever it runs\n"                                       \
+	"  --all          the groups of all nodes\n"
+
 static const struct qd_ctl_command commands[] = {
-	{"on", run_on, "[NODE] [--json] [--socket PATH]",
+	{"on", run_on, "[NODE | --all] [--group GROUP] [--json] [--socket PATH]",
 	 "Put a node's groups into maintenance (default: this node). They keep running while quorumd is\n"
-	 "restarted or upgraded there. They are not checked, and start nowhere else, even if the node "
-	 "fails.\n"
-	 "If quorumd is down for longer than maintenance_limit, they are stopped.\n\n"
+	 "restarted or upgraded there. Their checks only report, and they start nowhere else, even if\nthe "
+	 "node fails. "
+	 "If quorumd is down for longer than maintenance_limit, they are stopped.\n\n" SCOPE_HELP
 	 "  --json         the differences as JSON\n" QD_CTL_SOCKET_HELP},
-	{"off", run_off, "[NODE] [--is-off] [--json] [--socket PATH]",
-	 "End maintenance: all resources are checked, and the healthy ones keep running.\n\n"
+	{"off", run_off, "[NODE | --all] [--group GROUP] [--is-off] [--json] [--socket PATH]",
+	 "End maintenance: all resources are checked, and the healthy ones keep running.\n\n" SCOPE_HELP
 	 "  --is-off       confirm that the node is powered off: other nodes start its groups.\n"
 	 "                 If it still runs them, they run twice\n"
 	 "  --json         the differences as JSON\n" QD_CTL_SOCKET_HELP},

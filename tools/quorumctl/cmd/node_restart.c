@@ -108,12 +108,12 @@ static bool is_unharmed(const struct sight *before, const struct sight *after, c
 	return why[0] == '\0';
 }
 
-static int order(const struct qd_groups_ask *a, const char *name)
+int qd_ctl_node_order(const struct qd_groups_ask *a, const char *name, const char *what)
 {
 	char path[QD_VERB_PATH_MAX];
 	json_t *answer = NULL;
 	long http = 0;
-	(void)snprintf(path, sizeof(path), "/v1/nodes/%.63s/restart", name);
+	(void)snprintf(path, sizeof(path), "/v1/nodes/%.63s/%s", name, what);
 	if (qd_api_ask(a->socket, path, "{}", &answer, &http) != 0)
 		return QD_CTL_UNREACHABLE;
 	int status = 0;
@@ -142,7 +142,7 @@ static int restart(const struct qd_groups_ask *a, const char *name, json_t *done
 	int status =
 		settle(a->socket, name, NULL, &before, why) ? 0 : complain(a, name, "is not restarted", why);
 	if (status == 0)
-		status = order(a, name);
+		status = qd_ctl_node_order(a, name, "restart");
 	if (status == 0)
 		qd_print(stderr, "%s: quorumd restarts", name);
 	if (status == 0 && !settle(a->socket, name, &before, &after, why))

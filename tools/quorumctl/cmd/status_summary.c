@@ -23,7 +23,9 @@ static void print_health(const json_t *s)
 		     qd_prop_text(json_object_get(s, "node"), "name"));
 	(void)printf("  health   %s%s%s", qd_ctl_colour(colours[qd_ctl_health_status(health)]), health,
 		     qd_ctl_colour(QD_CTL_PLAIN));
-	if (qd_prop_is(s, "health", "no-quorum"))
+	if (qd_prop_is(json_array_get(json_object_get(s, "warnings"), 0), "code", "start"))
+		(void)printf(": this node has not started yet");
+	else if (qd_prop_is(s, "health", "no-quorum"))
 		(void)printf(": this node has no quorum");
 	else if (qd_prop_is(s, "health", "no-owner"))
 		(void)printf(": this node sees no live holder of the quorum disk");

@@ -130,6 +130,17 @@ static const struct qd_ctl_command commands[] = {
 	 "Each node is checked before the next one, and the first trouble ends the command.\n\n"
 	 "  --json         the restarted nodes and their new versions as JSON\n" QD_CTL_SOCKET_HELP
 	 "\nExit status: 0 done, 1 refused or trouble, 2 no quorum, 77 only for root.\n"},
+	{"stop", qd_ctl_cluster_stop_run, "[--yes] [--json] [--socket PATH]",
+	 "Stop all groups, and then quorumd on all nodes, so that the site can be switched off.\n"
+	 "The groups stay stopped until \"quorumctl cluster start\".\n\n"
+	 "  --yes          do not ask\n"
+	 "  --json         the differences as JSON\n" QD_CTL_SOCKET_HELP
+	 "\nExit status: 0 done, 1 refused or a group has not stopped, 2 no quorum, 64 not confirmed.\n"},
+	{"start", qd_ctl_cluster_start_run, "[--json] [--socket PATH]",
+	 "Start the groups that \"quorumctl cluster stop\" has stopped. quorumd must run on enough nodes:\n"
+	 "boot them, or run \"systemctl start quorumd\" there.\n\n"
+	 "  --json         the differences as JSON\n" QD_CTL_SOCKET_HELP
+	 "\nExit status: 0 done, 1 a group has not started, 2 no quorum, 3 quorumd does not run here.\n"},
 };
 
 int qd_ctl_cluster_run(int argc, char **argv)

@@ -1,0 +1,61 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# Maintenance for one group, and for all.
+bats_require_minimum_version 1.5.0
+
+setup() {
+  cd "$BATS_TEST_DIRNAME/../.." || return 1
+  load tgt
+  load cluster
+  load views
+  load groups
+  groups_agent
+  views_conf node_majority alpha beta gamma
+  cat >"$T/groups" <<END
+groups:
+  web: {script: $T/agent, preferred_owners: beta}
+  mail: {script: $T/agent, preferred_owners: beta}
+  db: {script: $T/agent, preferred_owners: alpha}
+  farm: {script: $T/agent, mode: farm, owners: [alpha, beta]}
+  idle: {script: $T/agent, wanted: offline}
+END
+  groups_start 1 2 3
+  for group in web:beta mail:beta db:alpha farm@alpha:alpha farm@beta:beta; do
+    tgt_wait 30 is 3 "${group%:*}" "online on ${group#*:}"
+  done
+}
+
+teardown() {
+  cluster_stop
+}
+
+maintained() {
+  ctl 1 group list --json | gojq -r '[.[] | select(.maintenance) | .name] | sort | join(" ")'
+}
+
+@test "maintenance --group leaves the node's other groups supervised, and --all means every node" {
+  run -0 ctl 3 maintenance on --group web
+  [[ $output == *'maintenance off --group web'* ]]
+  [ "$(maintained)" = web ]
+  rm "$T/runs.web.web.beta" "$T/runs.mail.mail.beta"
+  tgt_wait 30 test -e "$T/runs.mail.mail.beta"
+  [ ! -e "$T/runs.web.web.beta" ]
+  ctl 3 maintenance on --group farm
+  [ "$(maintained)" = 'farm@alpha farm@beta web' ]
+  ctl 3 maintenance off --group web
+  [ "$(maintained)" = 'farm@alpha farm@beta' ]
+  tgt_wait 30 is 3 web 'online on beta'
+  ctl 3 maintenance on --all
+  [ "$(maintained)" = 'db farm@alpha farm@beta mail web' ]
+  run ctl 3 cluster stop --yes
+  [[ $status != 0 && $output == *maintenance* ]]
+  ctl 3 maintenance off --all
+  [ "$(maintained)" = '' ]
+
+  run -1 ctl 3 maintenance on --group idle
+  [[ $output == *'idle runs nowhere'* ]]
+  run -66 ctl 3 maintenance on --group wbe
+  run -66 ctl 3 maintenance on beta --group wbe
+  run -64 ctl 3 maintenance on beta --all
+  run -64 ctl 3 maintenance off --all --is-off
+}
