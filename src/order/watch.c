@@ -263,7 +263,8 @@ static const char *why_left(const json_t *group)
 static bool makes_progress(const json_t *group)
 {
 	const json_t *resources = json_object_get(group, "resources");
-	bool changes = !has_text(group, "told_by", qd_text_at(group, "node"));
+	const char *node = qd_text_at(group, "node");
+	bool changes = node[0] != '\0' && !has_text(group, "told_by", node); /* its report is on its way */
 	for (size_t i = 0; i < json_array_size(resources); i++)
 		changes = changes || qd_shown_is_changing(json_array_get(resources, i));
 	return changes && qd_shown_is_changing(group) && !waits(group) && !is(group, "left_alone");

@@ -28,7 +28,7 @@ ASK_S = 1.0  # between two questions to a node
 LOOK_S = 0.2
 FIFREEZE, FITHAW = 0xc0045877, 0xc0045878
 GROUPS = ('app', 'near', 'far')
-SUPERVISE = 'until "$@"; do sleep 0.1; done'  # Restart=on-failure
+SUPERVISE = 'until INVOCATION_ID=1 "$@"; do sleep 0.1; done'  # as systemd with Restart=on-failure
 
 
 def sh(*command, **more):
@@ -170,8 +170,11 @@ class Host(many.Machine):
         machine.signal_all(pids, number)
         return pids
 
-    def end_quorumd(self, number):
-        pids = self.signal('quorumd', number)
+    def end_quorumd(self, number=None):
+        """By that signal, or by the order of `quorumctl node restart`."""
+        pids = self.signal('quorumd', number or 0)
+        if number is None:
+            self.rig.command('nodes/%s/restart' % self.name)
         wait_for(lambda: not set(pids) & set(self.pids()), 3 * self.rig.limit(), 'the end of quorumd on ' + self.name)
 
     def kill_service(self):

@@ -485,7 +485,7 @@ def maintenance(lab):
 
 @moment(RUNNING)
 def upgrading(lab):
-    lab.owner.end_quorumd(signal.SIGUSR2)
+    lab.owner.end_quorumd()
     yield
 
 
