@@ -226,7 +226,7 @@ EXTRA := $(foreach f,$(EXTRA_SRC),$(call extra_name,$f))
 # ---------------------------------------------------------------- entry targets
 
 .PHONY: all programs check check-all soak demo sim bench asan tidy model fuzz vm-test install shipped deb help
-.PHONY: explore unit drv cli cluster matrix console templates upgrade conform lint fuzz-build analyze arm64 format clean deps modules FORCE
+.PHONY: explore unit drv cli cluster matrix console templates pacemaker upgrade conform lint fuzz-build analyze arm64 format clean deps modules FORCE
 
 LINKS := $(addprefix $B/,$(PROGRAMS) $(SO) sim sim-mutants)
 
@@ -310,6 +310,10 @@ matrix: programs deps-test $(if $(CELLS),deps-matrix)
 ## console: the console in a headless browser, while a node dies (SCREENSHOTS=docs/images writes its pictures)
 console: programs deps-test deps-console
 	@SCREENSHOTS='$(SCREENSHOTS)' JOBS=2 tests/run_bats.sh tests/console
+
+## pacemaker: six imported configurations on real nodes, against Pacemaker's crm_simulate, which it installs
+pacemaker: programs deps-test deps-pacemaker
+	@QD_BUILD=$B/$V tests/pacemaker/sequences.py
 
 ## templates: the templates of groups with their real servers, Samba, Postfix, CUPS and libvirt among them, which it installs
 templates: programs deps-test deps-templates
@@ -423,9 +427,9 @@ help:
 
 ## deps: install the Debian packages of packages.txt that are missing
 DEPS := deps-build deps-demo deps-test deps-rest deps-vm deps-deb deps-console deps-arm64
-.PHONY: $(DEPS) deps-templates deps-matrix
+.PHONY: $(DEPS) deps-templates deps-matrix deps-pacemaker
 deps: $(DEPS)
-$(DEPS) deps-templates deps-matrix deps-ansible deps-rpm: deps-%:
+$(DEPS) deps-templates deps-matrix deps-pacemaker deps-ansible deps-rpm: deps-%:
 	@tools/deps.sh $*
 
 # For the lint of includes: each module with all that it uses.
