@@ -166,10 +166,13 @@ static bool failback_is_due(const struct qd_groups *g, const struct qd_group_slo
 	 * would end the reason for it, again and again. */
 	const uint64_t taken = qd_constraint_used(g, s) | qd_constraint_expected(g, s) |
 			       qd_constraint_alike(g, s) | s->plan.doubted | g->lease.unfit;
-	/* It has stayed away from a better one that was there all along: by an operator's will. */
-	const uint32_t better =
-		listed(s, others & ~taken & (QD_RULE(FAILBACK_BEST) ? qd_set_all() : s->joined), 0);
-	return qd_set_has(s->joined, better) && rank_of(s, better) < rank_of(s, s->plan.node);
+	const uint32_t better = listed(s, others & s->joined & ~taken, 0);
+	if (better == 0 || rank_of(s, better) >= rank_of(s, s->plan.node))
+		return false;
+	/* It has stayed away from a still better one that was there all along: by an operator's will, unless another group
+	 * can be the reason. That reason may end when the other group stops for this move. */
+	const bool avoids_groups = may_displace(g, s) || qd_groups_set_next(&s->alike, 0) < QD_GROUPS_MAX;
+	return better == listed(s, others & ~taken, 0) || avoids_groups || !QD_RULE(FAILBACK_BEST);
 }
 
 /* Another instance of its farm is online, on a node that is not drained. */

@@ -19,11 +19,10 @@ bool challenge_is_past(const struct sim *s, const struct sim_machine *m, uint32_
 {
 	const struct sim_copy *copy = &m->supervisor.list[group];
 	const uint64_t from = m->supervisor.begin_stop, to = m->supervisor.overdue_at;
-	if (!applies(s, group))
-		return false;
 	/* The slack is a third of the shortest time to stop, less the drift of the clocks. */
 	return copy->is_challenged ||
-	       (copy->is_armed && to != SIM_NEVER && host_local(s, m) >= from + (to - from) / 100 * 32);
+	       (challenge_is_asked(s) && copy->is_armed && to != SIM_NEVER &&
+		host_local(s, m) >= from + (to - from) / 100 * 32 && applies(s, group));
 }
 
 static bool suspends_something(const struct qd_lifecycle *l)
