@@ -239,6 +239,18 @@ def maintenance(rig, _):
     wait_served(rig, 'alpha')
     need('paused' not in in_force(rig), 'beta is still paused')
 
+    wait_healthy(rig, *NAMES[:3])
+    page.until('cluster stop')
+    for name in NAMES[:3]:
+        wait_for(lambda n=name: not rig.nodes[n].succeeds('pgrep -x quorumd'), LIMIT_MS, 'the end of quorumd on ' + name)
+        rig.nodes[name].run('systemctl stop quorumd')
+    for name in NAMES[:3]:
+        rig.nodes[name].run('systemctl start quorumd')
+    wait_for(lambda: ask(alpha, 'status').get('health') == 'degraded', LIMIT_MS, 'a quorum')
+    need(not servers(rig), 'nginx runs before the cluster is started')
+    page.until('cluster start')
+    need(servers(rig), 'nginx does not run')
+
     trouble = rig.page('how-to/troubleshooting.md')
     wait_healthy(rig, *NAMES[:3])
     need('nginx' in trouble.until('group show'), 'group show lacks the resource')

@@ -85,6 +85,11 @@ static void it_keeps_its_vote(void)
 	vw_cut(w, 2, 3, true); /* the leader hears it first */
 	restart(w, 3);
 	vw_run(w, 700);
+	const struct qd_conf_header header = cluster(w, 1)->stored.header;
+	vw_event(w, 1,
+		 &(struct qd_event){.kind = QD_EVENT_CHANGE,
+				    .u.change = {.from = header.tag, .votes = &header.votes, .digest = {1}}});
+	UNIT_OK(w->node[1].replied && w->node[1].reply == QD_REPLY_BUSY);
 	vw_cut(w, 2, 3, false);
 	vw_run(w, 2000);
 	UNIT_EQUAL(cluster(w, 1)->stored.header.votes.out, 0);

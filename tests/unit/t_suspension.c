@@ -168,8 +168,10 @@ static void a_check_gives_way(void)
 	jump(70000);
 	call(qd_lifecycle_suspend);
 	UNIT_TEXT(w.log, "cancel0 cancel1 cancel2 cancel3");
+	UNIT_OK(qd_lifecycle_awaits_recall(&w.lifecycle)); /* a stop now would skip the suspension */
 	for (uint32_t i = 0; i < RESOURCES; i++)
 		answer(i, QD_DID_BAD);
+	UNIT_OK(!qd_lifecycle_awaits_recall(&w.lifecycle));
 	all_obey();
 	UNIT_OK(qd_lifecycle_is_harmless(&w.lifecycle));
 	UNIT_EQUAL(w.lifecycle.resources[SERVICE].failure_count, 0);
