@@ -230,7 +230,7 @@ boot "${NODES[@]}"
 nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig KILL /usr/bin/python3 -B "$VM_HERE/beats.py" record "$VM_RUN/beats" &
 for name in "${NODES[@]}"; do need "$name starts" start "$name" "quorumctl cluster create"; done
 for mishap in ${MISHAPS:-forks memory thrash hang failure}; do
-  [ "$mishap" != hang ] && [ "$mishap" != failure ] || need "the timeouts are shortened" shorten_timeouts
+  case $mishap in hang | failure) need "the timeouts are shortened" shorten_timeouts ;; esac
   for victim in ${VICTIMS:-node1 node2 all}; do
     if [ "$victim" != all ]; then one_is_sick "$mishap" "$victim"; else all_are_sick "$mishap"; fi
   done
