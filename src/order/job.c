@@ -335,10 +335,14 @@ static json_t *print_maintenance(const struct qd_job *j)
 			"%s is in maintenance on %s. \"quorumctl maintenance off --group %s\" ends it", only,
 			node_of(j), only);
 	if (only != NULL && count == 0)
-		return json_sprintf("the maintenance of %s on %s is unchanged", only, node_of(j));
+		return json_sprintf(
+			j->verb == QD_VERB_MAINTENANCE_ON
+				? "nothing is changed: %s does not run on %s, or is in maintenance already"
+				: "%s is not in maintenance on %s",
+			only, node_of(j));
 	if (j->verb == QD_VERB_MAINTENANCE_OFF)
 		return count == 0 ? json_sprintf("nothing is in maintenance on %s", node_of(j))
-				  : json_sprintf("%u group%s supervised again", count, are);
+				  : json_sprintf("%u group%s supervised again on %s", count, are, node_of(j));
 	if (count == 0)
 		return json_sprintf("nothing %sruns on %s that is not in maintenance already",
 				    leftover(j, "stuck") != NULL ? "else " : "", node_of(j));

@@ -37,6 +37,8 @@ maintained() {
   run -0 ctl 3 maintenance on --group web
   [[ $output == *'maintenance off --group web'* ]]
   [ "$(maintained)" = web ]
+  run -0 ctl 3 maintenance on alpha --group mail
+  [[ $output == *'mail does not run on alpha'* ]]
   rm "$T/runs.web.web.beta" "$T/runs.mail.mail.beta"
   tgt_wait 30 test -e "$T/runs.mail.mail.beta"
   [ ! -e "$T/runs.web.web.beta" ]
@@ -58,4 +60,30 @@ maintained() {
   run -66 ctl 3 maintenance on beta --group wbe
   run -64 ctl 3 maintenance on beta --all
   run -64 ctl 3 maintenance off --all --is-off
+}
+
+has_status_line() {
+  { ctl "$1" status || true; } | grep -E "$2"
+}
+
+@test "a standby is not said to take over a group that has no node to go to" {
+  tgt_wait 30 has_status_line 3 '^  standby  could'
+  ctl 3 maintenance on --all
+  tgt_wait 30 has_status_line 3 '^  standby  ready, but would not take over: alpha, beta, gamma$'
+}
+
+@test "cluster stop asks even if no group runs, and neither it nor cluster start acts without a quorum" {
+  run -0 ctl 3 cluster start
+  [[ $output == *'none is started'* ]]
+  for group in web mail db farm; do ctl 3 group stop $group; done
+  run -64 ctl 3 cluster stop </dev/null
+  [[ $output == *'This stops quorumd on all nodes'* ]]
+  run -64 ctl 3 cluster stop --json </dev/null
+  for n in 1 2 3; do ctl $n group list; done
+  node_stop 1 KILL
+  node_stop 2 KILL
+  tgt_wait 30 field_is 3 .quorum.quorate false
+  run -2 ctl 3 cluster stop --yes
+  run -2 ctl 3 cluster start
+  [[ $output == *'there is no quorum'* ]]
 }

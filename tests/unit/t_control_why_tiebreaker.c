@@ -383,7 +383,23 @@ static void old_votes_are_short(void)
 	}
 }
 
+/* By its own, outdated votes it has enough. */
+static void a_later_membership_is_named(void)
+{
+	struct qd_cluster_status *v = &snapshot.views;
+	fill(3, 3);
+	v->quorate = false;
+	v->state = QD_CLUSTER_JOINING;
+	v->wait = QD_WAIT_TURN;
+	v->header.tag = v->tags[0] = (struct qd_tag){65, 4};
+	v->tags[1] = (struct qd_tag){129, 6};
+	UNIT_OK(is_said("Node beta knows a later membership, in which the votes may differ: run \"quorumctl "
+			"why\" there."));
+}
+
 static const struct unit_test TESTS[] = {
+	{"a node that has missed a membership does not promise one within seconds",
+	 a_later_membership_is_named},
 	{"what must stop before the group starts is said", says_what_must_stop_first},
 	{"votes that do not count are not counted, nor new ones where the old are short",
 	 old_votes_are_short},

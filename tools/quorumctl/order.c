@@ -128,7 +128,7 @@ static int report(const struct qd_edit *e, const json_t *answer)
 	return 0;
 }
 
-static bool confirmed(const struct qd_edit *e)
+bool qd_ctl_confirmed(const struct qd_edit *e)
 {
 	char line[16] = "";
 	if (e->yes)
@@ -157,7 +157,7 @@ static int propose_text(struct qd_edit *e, const char *text, size_t len_bytes, b
 		return 0;
 	}
 	(void)fflush(stdout); /* before a refusal, also in a pipe */
-	*goes_on = confirmed(e);
+	*goes_on = qd_ctl_confirmed(e);
 	return *goes_on ? 0 : QD_CTL_USAGE;
 }
 

@@ -6,6 +6,9 @@
 #include "edit.h"
 #include "order/verbs.h"
 
+/* Asks at the terminal, unless --yes was given. False: after a message. */
+bool qd_ctl_confirmed(const struct qd_edit *e);
+
 /* `body` is taken over. All return the exit status, after a message. */
 
 /* One that its reverse takes back: nobody is asked. Of `e` only the options are used. */

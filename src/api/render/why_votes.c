@@ -276,6 +276,16 @@ static void explain_newer(const struct qd_control_snapshot *s, struct qd_why *w)
 static void explain_making(const struct qd_control_snapshot *s, struct qd_why *w)
 {
 	const bool all = qd_set_contains(s->views.hears | qd_set_of(s->node_id), s->members);
+	const uint64_t heard = all ? 0 : s->views.hears & s->members;
+	for (uint32_t id = qd_set_next(heard, 0); id != 0; id = qd_set_next(heard, id)) {
+		if (qd_tag_compare(s->views.tags[id - 1], s->views.header.tag) <= 0)
+			continue;
+		qd_why_add(w,
+			   "Node %s knows a later membership, in which the votes may differ: run \"quorumctl "
+			   "why\" there.",
+			   qd_why_name(s, id));
+		return;
+	}
 	qd_why_add(w, "A new membership is forming: %s. This takes some seconds at most%s.",
 		   qd_cluster_wait_text(s->views.wait),
 		   all ? ""

@@ -29,8 +29,8 @@ static void refuse(struct qd_group_read *r, const struct qd_table *t, const stru
 	else if (!qd_table_is_keyed(t, g))
 		qd_conf_tree_message(
 			r->tree, mark,
-			"groups.%s.start_at: expected wait, because not all its resources but addresses "
-			"need an ocf:quorumd:disk; remove this key, or complete their `needs`",
+			"groups.%s.start_at: expected wait, because each resource other than an address must "
+			"need an ocf:quorumd:disk; remove this key, or name the disk in their `needs`",
 			name);
 	else
 		qd_conf_tree_message(

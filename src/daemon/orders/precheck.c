@@ -52,7 +52,9 @@ static void on_answer(void *context, const struct qd_rpc_answer *a)
 			       "node %s cannot be asked whether it can use a new one: %s", name, a->why);
 		p->unasked_at = qd_clock_now();
 		refuse(p, QD_REPLY_FAILED,
-		       "node %s cannot be asked whether it can use it: %s; nothing is changed", name, a->why);
+		       "node %s cannot be asked whether it can use the new configuration: %s; nothing is "
+		       "changed. If that node has just failed, try again",
+		       name, a->why);
 		return;
 	}
 	/* FAILED is the reply of a release that has no precheck. */

@@ -14,6 +14,40 @@ enum { AGAIN_MS = 100, END_MS = 60000 };
 
 static struct qd_edit edit;
 
+/* Without a quorum they may be those of an outdated configuration. The exit status, after a message. */
+static int get_groups(const struct qd_groups_ask *a, json_t **all)
+{
+	json_t *s = NULL;
+	int status = qd_api_get(a->socket, "/v1/status", &s);
+	if (status == 0 && !qd_prop_true(json_object_get(s, "quorum"), "quorate")) {
+		qd_ctl_complain("%s: there is no quorum: quorumctl why says what is missing", a->command);
+		status = QD_CTL_NO_OWNER;
+	}
+	json_decref(s);
+	return status != 0 ? status : qd_groups_get(a, all);
+}
+
+/* If every group is stopped already, the order has no difference to ask about, and quorumd stops all the same. */
+static int confirm_idle(const json_t *groups)
+{
+	for (size_t i = 0; i < json_array_size(groups); i++)
+		if (qd_prop_is(json_array_get(groups, i), "wanted", "online"))
+			return 0;
+	if (!edit.json)
+		(void)puts("All groups are stopped already. This stops quorumd on all nodes.");
+	(void)fflush(stdout); /* before a refusal, also in a pipe */
+	edit.yes = edit.quiet = qd_ctl_confirmed(&edit);
+	return edit.yes ? 0 : QD_CTL_USAGE;
+}
+
+static bool is_any_stopped_with_cluster(const json_t *groups)
+{
+	for (size_t i = 0; i < json_array_size(groups); i++)
+		if (qd_prop_true(json_array_get(groups, i), "stopped_with_cluster"))
+			return true;
+	return false;
+}
+
 /* For each of `groups` that the order has concerned, also after one has failed. The exit status, after a message. */
 static int wait_for(const struct qd_groups_ask *a, enum qd_verb verb, const json_t *groups)
 {
@@ -60,7 +94,8 @@ static int stop_daemons(const struct qd_groups_ask *a, const json_t *nodes)
 		const bool is_out = qd_prop_number(node, "vote") < qd_prop_number(node, "weight");
 		if (status == 0 && !a->json && is_out && !is_down)
 			qd_print(stdout,
-				 "%s: quorumd stops; its vote does not count now, nor at the next start",
+				 "%s: quorumd stops; it has no vote now, so the next start needs the nodes "
+				 "that have one",
 				 name);
 		else if (status == 0 && !a->json)
 			qd_print(stdout,
@@ -82,7 +117,9 @@ int qd_ctl_cluster_stop_run(int argc, char **argv)
 	edit.socket = a.socket;
 	edit.json = a.json;
 	if (status == 0)
-		status = qd_groups_get(&a, &all);
+		status = get_groups(&a, &all);
+	if (status == 0)
+		status = confirm_idle(json_object_get(all, "groups"));
 	if (status == 0)
 		status = qd_ctl_order_confirmed(&edit, QD_VERB_CLUSTER_STOP, "", json_object());
 	qd_edit_close(&edit);
@@ -110,7 +147,9 @@ int qd_ctl_cluster_start_run(int argc, char **argv)
 	edit.socket = a.socket;
 	edit.json = a.json;
 	if (status == 0)
-		status = qd_groups_get(&a, &all);
+		status = get_groups(&a, &all);
+	if (status == 0 && !a.json && !is_any_stopped_with_cluster(json_object_get(all, "groups")))
+		(void)puts("No group is stopped with the cluster, so none is started.");
 	if (status == 0)
 		status = qd_ctl_order(&edit, QD_VERB_CLUSTER_START, "", json_object());
 	if (status == 0)

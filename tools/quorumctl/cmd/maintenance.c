@@ -58,7 +58,9 @@ static int order(enum qd_verb verb, const struct scope *s)
 	if (s->all && (s->node != NULL || s->group != NULL))
 		return QD_CTL_MISUSE("%s: --all takes neither a node nor --group", a.command);
 	if (s->is_off && s->node == NULL && (s->all || s->group != NULL))
-		return QD_CTL_MISUSE("%s: --is-off needs the name of the node that is off", a.command);
+		return QD_CTL_MISUSE("%s: --is-off needs the node that is off: \"quorumctl maintenance off "
+				     "NODE --is-off\"",
+				     a.command);
 	if (s->node != NULL)
 		return order_node(verb, s->node, s);
 	int status = s->group != NULL ? qd_groups_get_named(&a, s->group, &found) : qd_groups_get(&a, &found);
@@ -100,7 +102,8 @@ static int run_off(int argc, char **argv)
 
 static const struct qd_ctl_command commands[] = {
 	{"on", run_on, "[NODE | --all] [--group GROUP] [--json] [--socket PATH]",
-	 "Put a node's groups into maintenance (default: this node). They keep running while quorumd is\n"
+	 "Put a node's groups into maintenance. Without NODE it is this node. They keep running while "
+	 "quorumd is\n"
 	 "restarted or upgraded there. Their checks only report, and they start nowhere else, even if\nthe "
 	 "node fails. "
 	 "If quorumd is down for longer than maintenance_limit, they are stopped.\n\n" SCOPE_HELP

@@ -15,12 +15,13 @@ static const struct {
 } answers[] = {
 	{"no", "could not take over", QD_CTL_RED},
 	{"paused", "paused", QD_CTL_YELLOW}, /* no answer of a group: see worst_of() */
+	{"barred", "ready, but would not take over", QD_CTL_YELLOW}, /* as above */
 	{"unknown", "not known", QD_CTL_YELLOW},
 	{"perhaps", "could, as far as can be told", QD_CTL_PLAIN},
 	{"yes", "could take over", QD_CTL_GREEN},
 };
 
-enum { PAUSED = 1, ANSWER_COUNT = QD_COUNT(answers) };
+enum { PAUSED = 1, BARRED, UNKNOWN, ANSWER_COUNT = QD_COUNT(answers) };
 
 const json_t *qd_status_standby(const json_t *group, const char *answer, const char *node)
 {
@@ -35,13 +36,21 @@ const json_t *qd_status_standby(const json_t *group, const char *answer, const c
 }
 
 /* Of all groups that are wanted; ANSWER_COUNT: it stands by for none. */
-static size_t worst_of(const json_t *groups, const char *node, bool paused)
+static size_t worst_of(const json_t *s, const char *node, bool paused)
 {
+	const json_t *groups = json_object_get(s, "groups");
+	const bool is_quorate = qd_prop_true(json_object_get(s, "quorum"), "quorate");
 	size_t worst = paused && json_array_size(groups) > 0 ? PAUSED : ANSWER_COUNT;
 	for (size_t i = 0; i < json_array_size(groups); i++) {
 		const json_t *g = json_array_get(groups, i);
-		for (size_t k = 0; k < worst && qd_prop_is(g, "wanted", "online"); k++)
-			worst = qd_status_standby(g, answers[k].key, node) != NULL ? k : worst;
+		const bool has_no_node =
+			!is_quorate ||
+			json_is_string(json_object_get(json_object_get(g, "failover"), "none_because"));
+		for (size_t k = 0; k < ANSWER_COUNT && qd_prop_is(g, "wanted", "online"); k++) {
+			const size_t rank = has_no_node && k > UNKNOWN ? BARRED : k;
+			if (rank < worst && qd_status_standby(g, answers[k].key, node) != NULL)
+				worst = rank;
+		}
 	}
 	return worst;
 }
@@ -55,8 +64,7 @@ void qd_status_print_standby(const json_t *s)
 		lists[k] = json_array();
 	for (size_t i = 0; i < json_array_size(nodes); i++) {
 		json_t *node = json_array_get(nodes, i);
-		const size_t worst = worst_of(json_object_get(s, "groups"), qd_prop_text(node, "name"),
-					      qd_prop_true(node, "paused"));
+		const size_t worst = worst_of(s, qd_prop_text(node, "name"), qd_prop_true(node, "paused"));
 		(void)json_array_append(lists[worst], node); /* without memory it is missing */
 	}
 	for (size_t k = 0; k < ANSWER_COUNT; k++) {
