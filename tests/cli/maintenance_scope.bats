@@ -70,6 +70,8 @@ has_status_line() {
   tgt_wait 30 has_status_line 3 '^  standby  could'
   ctl 3 maintenance on --all
   tgt_wait 30 has_status_line 3 '^  standby  ready, but would not take over: alpha, beta, gamma$'
+  ctl 3 maintenance off --all
+  tgt_wait 30 has_status_line 3 '^  standby  could'
 }
 
 @test "cluster stop asks even if no group runs, and neither it nor cluster start acts without a quorum" {
