@@ -320,6 +320,8 @@ struct qd_cluster {
 	/* the lease: leader's or member's */
 	struct qd_lease lease;
 	uint64_t lease_epoch;
+	struct qd_mono
+		steady_at; /* from then on no lease runs by shorter times than this node's; QD_NEVER: not known */
 	struct qd_mono given; /* as leader: the newest lease start sent to a member; 0: none */
 
 	bool vote_is_new; /* it came with a new cluster, or a view or force has given it since this start */

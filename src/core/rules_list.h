@@ -202,6 +202,8 @@
 	X(PLACE_UNDOUBTED, "G.19", "a start is tried on a node whose probe has said no")                     \
 	X(CHALLENGE_REACHED, "G.27",                                                                         \
 	  "a group starts at the challenge before its last owner's lease has ended")                         \
+	X(CHALLENGE_STEADY, "G.27",                                                                          \
+	  "a group starts at the challenge of longer times than its last owner has had")                     \
 	X(CHALLENGE_KEYED, "G.27", "a group starts at the challenge although no disk fences it")             \
 	X(CHALLENGE_HURRIES, "G.27",                                                                         \
 	  "a group that its next owner starts at the challenge takes its time to stop")                      \
@@ -332,6 +334,7 @@
 	X(GROUP_AS_STARTED, "G.14", "after a restart a group is checked by a newer definition than its own") \
 	X(GROUP_CRASH, "G.13", "a command whose main process has failed is online while a child lives")      \
 	X(MAINTENANCE_BEFORE_FREEZE, "G.7", "a freeze misses what was started by hand in maintenance")       \
+	X(MAINTENANCE_RESTORED, "G.7", "the next runner misses what was started by hand in maintenance")     \
 	X(MAINTENANCE_BY_HAND, "G.7",                                                                        \
 	  "a command starts beside a copy that an operator started in maintenance")                          \
 	X(MAINTENANCE_CGROUP, "G.7", "the work of a quorumd in another cgroup counts as stopped")            \

@@ -94,6 +94,7 @@ static void restore_operation(struct qd_instance *instance, uint32_t i, const st
 	const bool down = (saved->lifecycle.down & bit(i)) != 0;
 	qd_instance_init_operation(instance, i);
 	op->token = saved->token;
+	op->was_left_alone = qd_instance_has_left_maintenance(instance) && QD_RULE(MAINTENANCE_RESTORED);
 	if (saved->token != 0 && !down)
 		op->presence = QD_PRESENCE_SEEN;
 	/* A start of a disk that is still in progress would take it from the next owner, while it counts as harmless. */

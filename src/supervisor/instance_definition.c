@@ -153,15 +153,18 @@ static void end_earlier_take(const struct qd_instance *instance, uint32_t i)
 		qd_machine_kill(&scope, 0);
 }
 
+bool qd_instance_has_left_maintenance(const struct qd_instance *instance)
+{
+	return instance->group->maintenance_ends != 0 &&
+	       instance->group->maintenance == instance->definition->table->node;
+}
+
 void qd_instance_begin(struct qd_instance *instance, struct qd_mono now)
 {
 	struct qd_resource_rule rules[QD_RESOURCES_MAX];
 	const uint32_t count = instance->group->count;
 	const uint64_t seed = now.ns ^ (uint64_t)instance->report.id << 32;
 	const bool maintenance = qd_table_in_maintenance(instance->definition->table, instance->group);
-	/* It may have ended with the last quorumd: what an operator has started is looked for all the same. */
-	const bool has_left_maintenance = instance->group->maintenance_ends != 0 &&
-					  instance->group->maintenance == instance->definition->table->node;
 	instance->is_unclaimed = instance->is_unclaimed || maintenance;
 	for (uint32_t i = 0; i < count; i++) {
 		rules[i] = qd_instance_resource(instance, i)->rule;
@@ -169,7 +172,8 @@ void qd_instance_begin(struct qd_instance *instance, struct qd_mono now)
 		end_earlier_take(instance, i);
 		if (instance->armed) /* what its probe finds was started by the runner before */
 			instance->operations[i].token = instance->token;
-		instance->operations[i].was_left_alone = instance->is_unclaimed || has_left_maintenance;
+		instance->operations[i].was_left_alone =
+			instance->is_unclaimed || qd_instance_has_left_maintenance(instance);
 		if (instance->is_unclaimed) /* an agent that cannot be called proves no stop */
 			instance->operations[i].presence = QD_PRESENCE_SEEN;
 	}

@@ -14,6 +14,8 @@ static inline uint64_t bit(uint32_t i)
 /* --- instance_definition.c */
 /* The operation of a resource that this runner has done nothing for yet. */
 void qd_instance_init_operation(struct qd_instance *instance, uint32_t i);
+/* It may have ended with the last runner: what an operator has started is looked for all the same. */
+bool qd_instance_has_left_maintenance(const struct qd_instance *instance);
 /* After anything that its operations were asked or have answered, and so before a start is executed. */
 void qd_instance_note_running(struct qd_instance *instance);
 

@@ -15,7 +15,7 @@ import machine
 import many
 from cases import need
 from many import Plan
-from network_cases import ALL, NetworkCase
+from network_cases import ALL, NetworkCase, quiet
 from rig import TOP, wait_for
 
 ROUNDS = int(os.environ.get('ROUNDS', '2'))
@@ -460,6 +460,8 @@ def starts_at_challenge(rig, note):
     for group in ('web', 'plain'):
         gamma.wait_line('quorum-runner: %s is online$' % group, rig.limit())
     rig.settle()
+    since = rig.now()  # the nodes must have had their times for a lease
+    quiet(rig, since, 2 * rig.times.renew, lambda: gamma.find_line('is suspended', since) is None)
     at = rig.isolate(3)
     frozen, _ = gamma.wait_line('web.* is suspended', rig.limit(), at)
     web, plain = (alpha.wait_line('group %s: started here' % group, rig.limit(), at)[0] for group in ('web', 'plain'))

@@ -244,8 +244,11 @@ void witness_crash(struct sim *s, uint64_t back_in_ns)
 	struct sim_witness *w = &s->c.witness;
 	if (!w->up)
 		return;
-	if (w->write_open && sim_chance(s, 128))
+	if (w->write_open && sim_chance(s, 128)) {
 		w->durable = w->writing;
+		if (w->durable.holder == 0)
+			w->granted_node = 0; /* it was given up, and nobody is told */
+	}
 	w->write_open = false;
 	w->up = false;
 	w->life++;

@@ -111,6 +111,8 @@ bool qd_arb_times_tick(struct qd_arb_context *t)
 		qd_tiebreaker_times_grew(&t->node->cluster);
 		qd_leader_times_grew(&t->node->cluster);
 	}
+	if (a->next_times.poll.ns > before->poll.ns)
+		t->node->cluster.steady_at = QD_NEVER;
 	t->node->config.times = a->next_times;
 	a->times_pending = false;
 	qd_arb_trace(t, QD_TRACE_TIMES, (uint64_t)t->times->renew.ns, 0, 0);

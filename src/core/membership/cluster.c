@@ -137,6 +137,13 @@ void qd_cluster_renew(struct qd_cluster_context *t, uint64_t epoch, struct qd_mo
 	qd_cluster_granted(c, c->config.node_id, qd_mono_add(c->lease.start, t->times->wait));
 }
 
+void qd_cluster_saw_proof(struct qd_cluster_context *t, uint64_t stop_ns)
+{
+	const bool is_shorter = stop_ns < (uint64_t)(t->times->stopped.ns - t->times->begin_stop.ns);
+	t->c->steady_at =
+		is_shorter ? QD_NEVER : qd_mono_min(t->c->steady_at, qd_mono_add(t->now, t->times->wait));
+}
+
 /* ------------------------------------------------ hearing (section 2) */
 
 void qd_cluster_restarted(struct qd_cluster_context *t, uint32_t id, uint64_t incarnation)
@@ -328,6 +335,7 @@ void qd_cluster_init(struct qd_cluster *c, const struct qd_cluster_config *confi
 					   .unadopted = QD_NEVER,
 					   .tiebreaker = qd_voter_watched(&config->stored.header)};
 	c->leader.free_at = QD_NEVER;
+	c->steady_at = QD_NEVER;
 	c->joining_since = QD_NEVER; /* set by the first tick, which knows the times */
 	qd_cluster_saw_epoch(c, config->stored.promised);
 	qd_cluster_saw_epoch(c, config->stored.installed.epoch);

@@ -27,6 +27,7 @@ void qd_continuity_install(struct qd_cluster_context *t, uint64_t epoch, uint64_
 	if (before <= c->stored.installed.epoch || !QD_RULE(WORK_INTERRUPTED))
 		return;
 	c->continuity.breaks++;
+	c->steady_at = QD_NEVER;
 	c->continuity.last_break = epoch;
 	if (!has_same_text(&c->stored.header, header) && QD_RULE(RESUME_SAME_TEXT))
 		c->continuity.last_edit = c->continuity.breaks;

@@ -193,6 +193,8 @@ struct qd_mono qd_tiebreaker_rests_until(const struct qd_cluster *c, const struc
 /* C or W has grown, so renewals that announced the shorter times no longer count. */
 void qd_tiebreaker_times_grew(struct qd_cluster *c);
 void qd_leader_times_grew(struct qd_cluster *c);
+/* A leader gives leases that leave so much time to stop. */
+void qd_cluster_saw_proof(struct qd_cluster_context *t, uint64_t stop_ns);
 /* Masks of tiebreakers: those that this node holds; the held ones with the tag of `header`; the held ones with a tag of
  * this node's view, which count in its proofs; and those that seem available. */
 uint32_t qd_tiebreaker_held(const struct qd_cluster *c);

@@ -213,6 +213,7 @@ static void renew_lease(struct qd_cluster_context *t)
 		qd_cluster_trace(t, QD_TRACE_RIGHT, l->view.epoch, (uint64_t)qd_mono_sub(t->now, start).ns,
 				 0);
 	qd_cluster_renew(t, l->view.epoch, start);
+	qd_cluster_saw_proof(t, (uint64_t)qd_mono_sub(c->lease.stopped_by, c->lease.begin_stop).ns);
 	for (uint32_t id = qd_set_next(l->view.members, 0); id != 0; id = qd_set_next(l->view.members, id))
 		if (id != c->config.node_id && c->members[id - 1].answered != 0)
 			(void)send_proved(t, id); /* no room: the next round sends it */

@@ -69,6 +69,7 @@ static void proved(struct qd_cluster_context *t, const struct qd_proved *p)
 						      (struct qd_mono){start.ns + p->begin_stop_ns});
 	if (qd_mono_reached(t->now, begin_stop) || p->stopped_ns <= p->begin_stop_ns)
 		return;
+	qd_cluster_saw_proof(t, p->stopped_ns - p->begin_stop_ns);
 	/* The lease only grows. A lease of the previous view continues unchanged, and is not shortened by joining. */
 	if (c->lease.held && !qd_mono_before(c->lease.start, start))
 		return;

@@ -53,14 +53,27 @@ static uint64_t find_silent(const struct qd_node *n, const struct qd_node_lease 
 	return silent;
 }
 
+/* By this node's times, so it holds only once no lease runs by shorter ones. */
+static struct qd_span stop_time(const struct qd_node *n, struct qd_mono free_at)
+{
+	const struct qd_span most =
+		qd_span_mul(n->config.times.poll, QD_RULE(CHALLENGE_REACHED) ? 2 : 4); /* T >= C + R */
+	const struct qd_mono steady_at = n->cluster.steady_at;
+	if (qd_mono_is_never(free_at) || !QD_RULE(CHALLENGE_STEADY))
+		return most;
+	if (!qd_mono_before(steady_at, free_at))
+		return QD_SPAN_ZERO;
+	const struct qd_span steady = qd_mono_sub(free_at, steady_at);
+	return steady.ns < most.ns ? steady : most;
+}
+
 void qd_node_lease_get(const struct qd_node *n, struct qd_node_lease *out)
 {
 	const enum qd_group_state state = n->group.state;
 	qd_node_lease_of_views(&n->cluster, n->now,
 			       state == QD_GROUP_STOPPING || state == QD_GROUP_UNKNOWN || n->leftovers, out);
 	out->silent = n->config.has_cluster ? find_silent(n, out) : 0;
-	out->stop_time =
-		qd_span_mul(n->config.times.poll, QD_RULE(CHALLENGE_REACHED) ? 2 : 4); /* T >= C + R */
+	out->stop_time = stop_time(n, out->free_at);
 	out->adopting = n->adopting;
 	out->out = n->arbiter.state == QD_ARB_RESET;
 	out->ends = !qd_cluster_lease_runs(&n->cluster,
