@@ -382,6 +382,7 @@
 	X(RESET_DRAINED, "G.26", "a machine is reset for a stuck stop while other groups work there")        \
 	X(RESET_SPARES_WORK, "G.26", "a machine is drained for its reset although a group cannot leave it")  \
 	X(RESET_ALONE, "G.26", "a machine is reset although another one has the same symptom")               \
+	X(RESET_HEARS_ALL, "G.26", "a node is reset although one outside its view has the same symptom")     \
 	X(RESET_KEEPS_QUORUM, "G.26", "a machine is reset although the others need its vote")                \
 	X(RESET_ONCE, "G.26", "a group that hangs everywhere has one machine reset after the other")         \
 	X(ADDRESS_UNEXECUTED, "G.26", "an address is stuck while its agent cannot be executed")              \

@@ -205,8 +205,11 @@ bool qd_unfit_is_dispensable(const struct qd_cluster *c)
 	const bool is_held = qd_unfit_flagged(c, voters, QD_NEWS_HOLDS) != 0 ||
 			     (qd_tiebreaker_counted(c) != 0 && (c->flags & QD_NEWS_UNWRITABLE) != 0);
 	const uint32_t tiebreakers = is_held ? qd_conf_header_tiebreakers(&c->stored.header) : 0;
+	/* One that has just dropped out of the view would see itself alone, too, when it returns. */
+	const uint64_t outside = QD_RULE(RESET_HEARS_ALL) ? c->hears & ~members : 0;
 	const bool is_alone =
 		c->sees_no_symptoms == 0 &&
+		qd_unfit_flagged(c, outside, QD_NEWS_STOP_STUCK | QD_NEWS_NO_EXEC) == 0 &&
 		qd_unfit_flagged(c, others, QD_NEWS_STOP_STUCK | QD_NEWS_NO_EXEC | QD_NEWS_JOIN_ONLY) == 0;
 	return c->set == members && !c->handing && !c->leaving && (is_alone || !QD_RULE(RESET_ALONE)) &&
 	       (qd_conf_header_quorate(&c->stored.header, voters, tiebreakers) ||
