@@ -174,7 +174,8 @@ static const struct qd_conf_key schema[] = {
 	 "The watchdog device."},
 	{"reset_when_stuck", QD_CONF_TYPE_SWITCH, FIELD(reset_when_stuck), 0, 0, "on", LOCAL, NULL,
 	 "Whether a machine that has a watchdog is reset for a stop that is still stuck after\n.Ic times.takeover ,\n"
-	 "so that another node can start that group.\nIts other groups move away first.\nWith\n.Cm off\n"
+	 "so that another node can start that group.\nIts other groups move away first.\n"
+	 "They get only half of that time if\n.Ic state_dir\ncannot be written.\nWith\n.Cm off\n"
 	 "the group waits until the stop succeeds, or you reset the machine."},
 	{"state_dir", QD_CONF_TYPE_FILE, FIELD(state_dir), 0, 0, "/var/lib/quorumd", LOCAL, NULL,
 	 "The state store: the directory with this node's persistent state and its copy of the cluster configuration.\n"

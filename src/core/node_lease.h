@@ -28,6 +28,7 @@ struct qd_node_lease {
 	bool leaves;
 	bool may_reset;	     /* it has a watchdog, and its settings allow that for a stuck stop */
 	bool is_dispensable; /* qd_unfit_is_dispensable() */
+	bool store_fails;    /* its own disk cannot be written, or does not answer */
 	bool adopting;	     /* what an earlier quorumd has left is neither stopped nor adopted yet */
 	bool out;	     /* what runs here is unknown: nothing starts */
 	struct qd_mono superseded_at; /* no lease, and from then on others have its work; 0: not known */

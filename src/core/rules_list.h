@@ -73,6 +73,7 @@
 	X(NO_VOTE_WHEN_NEW, "M.1", "a node with a new or foreign store votes")                               \
 	X(SETS_AGREE, "M.3", "a view is proposed before its members have the same candidate set")            \
 	X(LEAVER_UNAWARE, "M.3", "a leaving node that has missed the end of its vote blocks every view")     \
+	X(LEAVER_AHEAD, "M.3", "a leaving node with the only newest configuration is left out")              \
 	X(ALL_PROMISE, "M.3", "a quorate part of the set is enough to promise")                              \
 	X(PROMISE_BINDS, "M.3", "a node that promised takes a view of a lower epoch")                        \
 	X(NEWEST_TAG, "M.3", "the proposer's own configuration decides, not the newest of the promises")     \
@@ -246,6 +247,8 @@
 	X(GROUP_TOKEN, "G.1", "a member accepts an outdated decision about a group")                         \
 	X(GROUP_REPORTED, "G.2", "a leader decides before every member has reported")                        \
 	X(GROUP_ECHO, "G.2", "offline counts from a member that has not accepted its decision")              \
+	X(GROUP_NAMED_CLAIMS, "G.2", "a probe in maintenance hides the owner from a new leader")             \
+	X(GROUP_UNPLANNED, "G.2", "an old plan is shown for a group that the leader does not know")          \
 	X(GROUP_OVERTAKEN, "G.2", "a late report from before a decision stops the group")                    \
 	X(GROUP_OUTSIDE, "G.3", "a group starts while a node outside of the view may still run it")          \
 	X(MAINTENANCE_AGREED, "G.7", "maintenance takes effect before its configuration is agreed")          \
@@ -380,6 +383,7 @@
 	X(PLACE_FIT, "G.26", "a group goes to an unfit node although another one could have it")             \
 	X(RESET_STUCK, "G.26", "a stuck stop is waited for although the machine has a watchdog")             \
 	X(RESET_DRAINED, "G.26", "a machine is reset for a stuck stop while other groups work there")        \
+	X(RESET_BOUNDED, "G.26", "a reset waits for stops that hang on the system disk")                     \
 	X(RESET_SPARES_WORK, "G.26", "a machine is drained for its reset although a group cannot leave it")  \
 	X(RESET_ALONE, "G.26", "a machine is reset although another one has the same symptom")               \
 	X(RESET_HEARS_ALL, "G.26", "a node is reset although one outside its view has the same symptom")     \

@@ -34,8 +34,8 @@ enum qd_group_why qd_groups_shown_why(const struct qd_groups *g, const struct qd
 	const bool outdated = s->maintenance != 0 && s->shown.why != QD_WHY_MAINTENANCE &&
 			      (g->stale || (qd_group_maintenance_ends(s) && !s->current)) &&
 			      QD_RULE(MAINTENANCE_CURRENT);
-	/* The leader has a newer table without it, and so says nothing of it any more. */
-	const bool is_dropped = g->stale && !g->lease.leads && s->shown_config != g->shown_config;
+	/* The leader has another table, newer or older, without it, and so says nothing of it. */
+	const bool is_dropped = s->shown_config != g->shown_config && QD_RULE(GROUP_UNPLANNED);
 	if (s->shown.group == 0 || outdated || is_dropped)
 		return QD_WHY_UNREPORTED;
 	return s->shown.why < QD_WHY_COUNT ? (enum qd_group_why)s->shown.why : QD_WHY_NONE;

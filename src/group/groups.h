@@ -263,6 +263,8 @@ struct qd_groups {
 	uint32_t symptoms; /* for qd_node_has_symptoms() */
 	enum qd_reset_bar reset_bar;
 	struct qd_mono reset_at; /* from then on, if nothing bars it; 0: no stop is stuck */
+	struct qd_mono
+		drained_by; /* a node whose store fails waits no longer for stops; 0: it is not drained */
 	/* Ids of groups that are stopping here under a definition from before this start, which only the runner has. */
 	uint32_t leftover_count;
 	uint32_t leftovers[QD_GROUPS_MAX];

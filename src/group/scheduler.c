@@ -87,7 +87,10 @@ void qd_scheduler_status(struct qd_groups_context *context, uint32_t from, const
 	plan->waits = qd_group_awaits_order(is) && heard ? plan->waits | member : plan->waits & ~member;
 	plan->stuck = is == QD_GROUP_IS_STUCK ? plan->stuck | member : plan->stuck & ~member;
 	plan->stops = qd_group_may_run(is) && !active ? plan->stops | member : plan->stops & ~member;
-	if (active && entry->token > plan->claim) {
+	/* A node that probes a group in maintenance reports it as starting, with the token that named another node. */
+	const bool wins_tie = plan->claimer != 0 && entry->token == plan->claim &&
+			      entry->why != QD_WHY_MAINTENANCE && QD_RULE(GROUP_NAMED_CLAIMS);
+	if (active && (entry->token > plan->claim || wins_tie)) {
 		plan->claim = entry->token;
 		plan->claimer = from;
 		plan->early = plan->decided == 0 ? is == QD_GROUP_IS_RECOVERING : plan->early;
@@ -533,6 +536,7 @@ void qd_scheduler_place(struct qd_groups_context *context, struct qd_group_slot 
 	const struct qd_group_msg entry = status_of(slot);
 	slot->shown = entry;
 	slot->current = true;
+	slot->shown_config = context->g->shown_config = groups->config;
 	slot->to_evict = qd_evict_is_decided(&slot->plan, groups->node_id);
 	qd_group_member_take(context, slot, &entry, groups->config);
 }

@@ -53,6 +53,8 @@ static struct qd_mono next_of(const struct qd_groups *g, struct qd_mono now)
 		at = qd_mono_min(at, g->lease.superseded_at);
 	if (qd_mono_before(now, g->reset_at))
 		at = qd_mono_min(at, g->reset_at);
+	if (g->lease.store_fails && qd_mono_before(now, g->drained_by))
+		at = qd_mono_min(at, g->drained_by);
 	if (g->lease.adopting && qd_mono_before(now, g->old_lease_end))
 		at = qd_mono_min(at, g->old_lease_end);
 	for (uint32_t i = 0; i < g->count; i++) {
@@ -106,6 +108,7 @@ static struct qd_mono next_time(const struct qd_groups *g, struct qd_mono now)
 	struct qd_mono at = qd_mono_min(g->lease.leads ? g->round_at : QD_NEVER, if_later(g->spread_by, now));
 	at = qd_mono_min(at, qd_mono_min(if_later(g->lease.free_at, now), if_later(g->old_lease_end, now)));
 	at = qd_mono_min(at, qd_mono_min(if_later(g->lease.superseded_at, now), if_later(g->reset_at, now)));
+	at = qd_mono_min(at, if_later(g->drained_by, now));
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *slot = &g->slots[i];
 		if (slot->at_challenge)

@@ -53,13 +53,21 @@ static void note_stuck_elsewhere(const struct qd_groups *g, struct qd_group_slot
 		s->was_stuck_elsewhere = false;
 }
 
+/* Where the system disk fails, any stop may hang on a page of its program, for all of its stop_timeout. */
+static bool awaits_drain(const struct qd_groups *g, struct qd_mono now)
+{
+	if (g->lease.store_fails && qd_mono_reached(now, g->drained_by) && QD_RULE(RESET_BOUNDED))
+		return false;
+	for (uint32_t i = 0; i < g->count; i++)
+		if (is_at_work(&g->slots[i]))
+			return QD_RULE(RESET_DRAINED);
+	return false;
+}
+
 static void order_reset(struct qd_groups_context *context)
 {
 	struct qd_groups *g = context->g;
-	for (uint32_t i = 0; i < g->count; i++)
-		if (is_at_work(&g->slots[i]) && QD_RULE(RESET_DRAINED))
-			return;
-	if (context->out->count >= QD_ACTIONS_MAX)
+	if (awaits_drain(g, context->now) || context->out->count >= QD_ACTIONS_MAX)
 		return;
 	context->out->list[context->out->count++].kind = QD_ACTION_RESET_NOW;
 	g->reset_at = qd_mono_add(context->now, context->takeover); /* should it fail */
@@ -83,8 +91,12 @@ void qd_group_unfit_tick(struct qd_groups_context *context)
 	else if (g->reset_at.ns == 0)
 		g->reset_at = qd_mono_add(context->now, context->takeover);
 	if (g->reset_bar != QD_RESET_BAR_NONE || !qd_mono_reached(context->now, g->reset_at) ||
-	    !QD_RULE(RESET_STUCK))
+	    !QD_RULE(RESET_STUCK)) {
+		g->drained_by = QD_MONO_ZERO;
 		return;
+	}
+	if (g->drained_by.ns == 0)
+		g->drained_by = qd_mono_add(context->now, qd_span_div(context->takeover, 2));
 	g->symptoms |= QD_NEWS_JOIN_ONLY;
 	if (qd_set_has(g->lease.doomed, g->node_id)) /* the others have been told */
 		order_reset(context);

@@ -45,6 +45,7 @@ struct entry {
 	unsigned long long start; /* clock ticks since boot: tells a process from a later one with its id */
 	bool exiting;
 	bool zombie;
+	bool sleeps; /* until an event or a signal; a frozen one does, too */
 	bool below;
 	bool meant; /* below, and not only the way there */
 };
@@ -253,6 +254,7 @@ static bool parse_stat(const char *text, struct entry *e, char name[NAME_BYTES])
 		return false;
 	(void)snprintf(name, NAME_BYTES, "%.*s", (int)(p - begin - 1), begin + 1);
 	e->zombie = p[2] == 'Z' || p[2] == 'X';
+	e->sleeps = p[2] == 'S';
 	p += 3;
 	char *end = NULL;
 	e->parent = (pid_t)strtol(p, &end, 10);
@@ -285,6 +287,13 @@ bool qd_process_is_exiting(pid_t thread)
 	struct entry e;
 	char name[NAME_BYTES];
 	return read_stat(thread, &e, name) && e.exiting;
+}
+
+bool qd_process_sleeps(pid_t thread)
+{
+	struct entry e;
+	char name[NAME_BYTES];
+	return read_stat(thread, &e, name) && e.sleeps;
 }
 
 /* All processes, and of this one's children who is meant. */

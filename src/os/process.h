@@ -97,6 +97,9 @@ bool qd_process_is_child(pid_t pid, pid_t parent);
 /* That thread has begun its exit, and runs no code of its own any more. It may still wait in the kernel for any time. */
 bool qd_process_is_exiting(pid_t thread);
 
+/* That thread is frozen, or waits for something that a signal would interrupt. */
+bool qd_process_sleeps(pid_t thread);
+
 /* SIGKILL to the session that `leader` was started in by qd_process_spawn(). */
 void qd_process_kill_group(pid_t leader);
 

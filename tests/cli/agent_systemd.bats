@@ -216,7 +216,7 @@ hangs_in_exit() { [ -s "$1" ] && grep -q '^State:.D' "/proc/$(<"$1")/status" && 
     run agent suspend enter.service
     if [[ $output != *'Device or resource busy' ]]; then # it got away in every pass
       [ "$status" = 0 ]
-      is_frozen enter.service
+      tgt_wait 10 is_frozen enter.service
     fi
     before=$(ticks)
     agent resume enter.service

@@ -31,6 +31,7 @@ void unfit_check_reset(struct sim *s, struct sim_machine *m)
 			 m->node_id);
 	if (c->reset_t != 0 && s->t - c->reset_t < (uint64_t)s->o.times.renew.ns)
 		sim_fail(s, "G31: node %u resets its machine together with another one", m->node_id);
-	check_drained(s, m);
+	if (m->node.cluster.condition.store != QD_STORE_UNWRITABLE)
+		check_drained(s, m);
 	c->reset_t = s->t;
 }

@@ -54,6 +54,21 @@ static void reset_comes_last(void)
 	UNIT_OK(resets_at(2000 + TAKEOVER_MS));
 }
 
+static void drain_is_bounded_without_a_store(void)
+{
+	for (int fails = 0; fails <= 1; fails++) {
+		unit_case("the store %s", fails ? "fails" : "works");
+		begin_stuck();
+		groups.slots[1].is = QD_GROUP_IS_STOPPING;
+		groups.lease.store_fails = fails;
+		groups.lease.is_dispensable = false;
+		UNIT_OK(!resets_at(1000) && !resets_at(3 * TAKEOVER_MS));
+		groups.lease.is_dispensable = true;
+		UNIT_OK(!resets_at(4 * TAKEOVER_MS) && !resets_at(4 * TAKEOVER_MS + TAKEOVER_MS / 2 - 1));
+		UNIT_EQUAL(resets_at(4 * TAKEOVER_MS + TAKEOVER_MS / 2), fails);
+	}
+}
+
 static void expect_bar(enum qd_reset_bar bar)
 {
 	UNIT_OK(!resets_at(1000) && !resets_at(100 * TAKEOVER_MS));
@@ -216,6 +231,8 @@ static const struct unit_test TESTS[] = {
 	 answer_overtakes_news},
 	{"a store that hung with the witness gets time to return with it", witness_returns_first},
 	{"a machine is reset for a stuck stop after T, when its other groups have left", reset_comes_last},
+	{"without a store it waits T/2 for them, from the beginning of the drain",
+	 drain_is_bounded_without_a_store},
 	{"it is not even drained where a reset would not help, or would do harm", reset_is_barred},
 	{"a group that is stuck on its next node, too, resets no second machine", one_reset_for_a_group},
 	{"no reset beside a node with the same symptom, or one that needs the vote",

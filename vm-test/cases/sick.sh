@@ -39,6 +39,10 @@ END
 #!/bin/sh
 sed -i -E '/^  (unit|script):/ s/}$/, check_timeout: 5s, stop_timeout: 10s}/' "$1"
 END
+  install /dev/stdin "$root/usr/local/bin/restore" <<'END'
+#!/bin/sh
+sed -i 's/, check_timeout: 5s, stop_timeout: 10s//' "$1"
+END
   # It is forked before the harm, and ends that without a program.
   install /dev/stdin "$root/usr/local/bin/harm" <<'END'
 #!/bin/bash
@@ -121,6 +125,7 @@ silence() {
   awk -v name="$1" -v last="$2" -v now="$EPOCHREALTIME" '$2 == name && $1 > last { if ($1 - last > most) most = $1 - last; last = $1 }
     END { printf "%d", (now - last > most ? now - last : most) + 0.5 }' "$VM_RUN/beats"
 }
+beats() { [ -n "$(beats_on "$1")" ]; }
 all_beat_on() {
   local service
   for service in "${SERVICES[@]}"; do [ "$(beats_on "$service")" = "$1" ] || return; done
@@ -134,9 +139,12 @@ gather_on() {
 
 # ------------------------------------------------ mishaps
 
-# On a sick disk the services work on while their checks and stops run out. With the defaults that would take minutes.
-shorten_timeouts() {
-  guest_exec node3 "quorumctl config show | grep -q check_timeout || EDITOR=shorten quorumctl config edit --yes"
+# On one sick disk the services work on while their checks and stops run out. With the defaults that would take minutes.
+set_timeouts() {
+  case $1,$2 in
+    hang,node? | failure,node?) guest_exec node3 "quorumctl config show | grep -q check_timeout || EDITOR=shorten quorumctl config edit --yes" ;;
+    *) guest_exec node3 "! quorumctl config show | grep -q check_timeout || EDITOR=restore quorumctl config edit --yes" ;;
+  esac
 }
 
 throttle() {
@@ -167,8 +175,11 @@ mend() {
 
 # judge MISHAP VICTIM SERVICE SINCE
 judge() {
-  local node gap how="is undisturbed"
+  local node gap how
+  # The kernel holds all programs up before each OOM kill. A pause that is under way counts with its whole length.
+  grep -q "$3: stuck" "$VM_RUN/status" || wait_until $SILENT_MAX_S beats "$3"
   node=$(beats_on "$3") gap=$(silence "$3" "$4")
+  how="is undisturbed, and its longest pause was $gap s"
   [ "$(copies "$3" "$4")" = 1 ] || how="runs on $node after $gap s"
   # Without a watchdog nothing frees a group whose stop needs a program. The stop of a command needs none.
   if [ "$2" = node2 ] && [ "$3" != command ] && grep -q "$3: stuck" "$VM_RUN/status"; then
@@ -200,10 +211,10 @@ one_is_sick() {
   mend "$1" "$2"
 }
 
-# A sick disk is mended before the times of `script` run out: then its check has failed, as on any node.
+# A sick disk is mended when a check has run out, but before its repetitions and the stop have: then the service is killed.
 all_are_sick() {
-  local since name service killed restarts=0 SICK_S=60
-  [ "$1" != hang ] && [ "$1" != failure ] || SICK_S=20
+  local since name service killed restarts=0 SICK_S=$SICK_S
+  [ "$1" = hang ] || [ "$1" = failure ] || SICK_S=60
   need "all run on node1" wait_until 200 gather_on node1
   since=$EPOCHREALTIME killed=$(oom_kills)
   for name in "${NODES[@]}"; do need "$name: $1" strike "$1" "$name"; done
@@ -212,6 +223,7 @@ all_are_sick() {
   [ "$1" != thrash ] || wait_until 90 is_well
   for name in "${NODES[@]}"; do check "all, $1: $name is not reset" guest_alive "$name"; done
   for service in "${SERVICES[@]}"; do
+    wait_until $SILENT_MAX_S beats "$service"
     check "all, $1: $service stays on node1" test "$(beats_on "$service") $(nodes_of "$service" "$since")" = "node1 node1"
     restarts=$((restarts + $(copies "$service" "$since") - 1))
   done
@@ -230,8 +242,8 @@ boot "${NODES[@]}"
 nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig KILL /usr/bin/python3 -B "$VM_HERE/beats.py" record "$VM_RUN/beats" &
 for name in "${NODES[@]}"; do need "$name starts" start "$name" "quorumctl cluster create"; done
 for mishap in ${MISHAPS:-forks memory thrash hang failure}; do
-  case $mishap in hang | failure) need "the timeouts are shortened" shorten_timeouts ;; esac
   for victim in ${VICTIMS:-node1 node2 all}; do
+    need "the timeouts are set" set_timeouts "$mishap" "$victim"
     if [ "$victim" != all ]; then one_is_sick "$mishap" "$victim"; else all_are_sick "$mishap"; fi
   done
 done

@@ -23,12 +23,12 @@ bool qd_regroup_usable(const struct qd_cluster *c, uint32_t id)
 	const uint64_t leading = self ? c->news.leading : c->members[id - 1].news.leading;
 	/* A group that is stuck keeps any node for ever: all must count it alike, or no view is made meanwhile. */
 	const bool stays = (leading != 0 || c->config.has_groups) && (flags & QD_NEWS_RUNS) != 0;
-	/* One that has missed the end of its vote counts itself, and without a view nobody tells it. */
-	const bool is_unaware = !self && !qd_cluster_leads(c) && c->state != QD_CLUSTER_MEMBER &&
-				qd_tag_compare(c->members[id - 1].news.tag, h->tag) < 0 &&
-				QD_RULE(LEAVER_UNAWARE);
+	/* By another configuration it may have a vote and count itself. Without a view the two never come to the same one. */
+	const int age = self ? 0 : qd_tag_compare(c->members[id - 1].news.tag, h->tag);
+	const bool differs = age < 0 ? QD_RULE(LEAVER_UNAWARE) : age > 0 && QD_RULE(LEAVER_AHEAD);
+	const bool may_vote = differs && !qd_cluster_leads(c) && c->state != QD_CLUSTER_MEMBER;
 	return (flags & QD_NEWS_LEAVING) == 0 || qd_votes_of(&h->votes, id) != 0 || follows || stays ||
-	       is_unaware || (h->has_old && qd_votes_of(&h->old, id) != 0);
+	       may_vote || (h->has_old && qd_votes_of(&h->old, id) != 0);
 }
 
 /* The highest epoch that one of them leads; 0: none does. */

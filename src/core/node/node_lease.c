@@ -33,6 +33,7 @@ void qd_node_lease_of_views(const struct qd_cluster *c, struct qd_mono now, bool
 		.leaves = c->leaving,
 		.may_reset = c->condition.resets_when_stuck,
 		.is_dispensable = qd_set_has(stuck, c->config.node_id) && qd_unfit_is_dispensable(c),
+		.store_fails = c->condition.store == QD_STORE_UNWRITABLE,
 		.free_at = qd_leader_owns_any(c, now) ? c->leader.free_at : QD_NEVER,
 	};
 }

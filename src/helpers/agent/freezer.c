@@ -4,6 +4,7 @@
 #include "os/posix/read_file.h"
 #include "os/process.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <fts.h>
@@ -97,10 +98,44 @@ static int move_all(const char *from, const char *to)
 	return count < 0 ? count : 1;
 }
 
+static bool has_cgroup_open(pid_t thread)
+{
+	char path[PATH_MAX];
+	(void)snprintf(path, sizeof path, "/proc/%d/fd", (int)thread);
+	DIR *fds = opendir(path);
+	bool has = false;
+	if (fds == NULL)
+		return false;
+	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread, and this stream is nobody else's */
+	for (const struct dirent *d = readdir(fds); d != NULL && !has; d = readdir(fds)) {
+		const ssize_t len = readlinkat(dirfd(fds), d->d_name, path, sizeof path - 1);
+		path[len > 0 ? len : 0] = '\0';
+		has = strcmp(basename(path), "cgroup.procs") == 0;
+	}
+	(void)closedir(fds); /* read-only: nothing can be lost */
+	return has;
+}
+
+/* A thread that is in a write to cgroup.procs when it is moved goes back by that write, as systemd's executor does just after
+ * a start. It may wait for a processor or a lock before that, for any time. */
+static bool may_escape(const char *frozen)
+{
+	static char ids[THREADS_BYTES]; /* too large for the stack */
+	(void)read_threads(frozen, ids);
+	for (char *id = ids; *id != '\0'; id += *id == '\n') {
+		const pid_t thread = (pid_t)strtol(id, &id, 10);
+		if (!qd_process_sleeps(thread) && has_cgroup_open(thread))
+			return true;
+	}
+	return false;
+}
+
+/* 1: another pass is needed. */
 static int freeze_one(const char *own, const char *frozen)
 {
+	const bool unsettled = may_escape(frozen); /* first: what escapes meanwhile is in `own` then */
 	if (!has_threads(own))
-		return 0;
+		return unsettled ? 1 : 0;
 	if (mkdir(frozen, 0755) != 0 && errno != EEXIST)
 		return -errno;
 	const int status = write_to(frozen, "cgroup.freeze", "1");
@@ -113,8 +148,6 @@ static int await_one(const char *own, const char *frozen)
 {
 	char path[PATH_MAX], text[EVENTS_BYTES] = "";
 	(void)own;
-	(void)write_to(frozen, "cgroup.freeze",
-		       "1"); /* waits for a move that has begun: they take one lock */
 	struct pollfd events = {.fd = open(path_to(frozen, "cgroup.events", path), O_RDONLY | O_CLOEXEC),
 				.events = POLLPRI};
 	if (events.fd < 0)
@@ -161,8 +194,6 @@ static int visit(const char *cgroup, visit_fn *fn)
 	return sum;
 }
 
-/* A process that is in a write to cgroup.procs when it is moved goes back by that write, as systemd's executor does just
- * after a start. So the last pass comes after the wait. */
 int qd_freezer_freeze(const char *cgroup)
 {
 	int frozen = 0;
