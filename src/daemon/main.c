@@ -3,6 +3,7 @@
 #include "os/program.h"
 #include "os/print.h"
 #include "conf/conf.h"
+#include "os/resident.h"
 #include "quorumd/errors.h"
 #include "conf/check/machine.h"
 #include "conf/check/permissions.h"
@@ -23,7 +24,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -83,8 +83,6 @@ static void warn_errno(const char *what, const char *consequence)
 	qd_shell_log_print(QD_LEVEL_WARNING, line);
 }
 
-/* Memory locked as it is and as it will be used. MCL_ONFAULT: what is touched
- * stays; the parts of libraries that never run are not brought in (they are three quarters of the address space). */
 static void harden(void)
 {
 	volatile char stack[STACK_TOUCHED_BYTES];
@@ -94,8 +92,9 @@ static void harden(void)
 	(void)mallopt(M_TRIM_THRESHOLD,
 		      -1); /* what was once ours stays ours: no page fault by a later malloc */
 	(void)mallopt(M_MMAP_MAX, 0);
-	if (mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) != 0)
-		warn_errno("memory is not locked", "under memory pressure a renewal may come late");
+	if (!qd_resident_load())
+		warn_errno("memory is not locked",
+			   "a renewal may come late if memory is short or the system disk hangs");
 }
 
 /* Real-time priority from the beginning: after a restart the other nodes are already counting missed heartbeats. */

@@ -2,6 +2,7 @@
 /* quorum-runner: the loop around runner.c. Started by quorumd only. */
 #include "base/assert.h"
 #include "os/loop.h"
+#include "os/resident.h"
 #include "runner/process/log.h"
 #include "runner/process/process.h"
 #include "runner/adoption.h"
@@ -335,7 +336,8 @@ static void add_sources(struct program *p)
 /* Best effort: without these rights the deadline is held as well as the machine's load lets it. */
 static void get_attention(void)
 {
-	if (!qd_process_prioritize(0, QD_PRIORITY_USUAL) || mlockall(MCL_CURRENT | MCL_FUTURE) != 0)
+	const bool is_locked = qd_resident_load() && mlockall(MCL_CURRENT | MCL_FUTURE) == 0;
+	if (!qd_process_prioritize(0, QD_PRIORITY_USUAL) || !is_locked)
 		qd_log_line(QD_LEVEL_DEBUG, "no real-time priority or locked memory: %s",
 			    strerrordesc_np(errno));
 }

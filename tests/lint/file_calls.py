@@ -9,7 +9,8 @@ import sys
 
 LOOPS = ('src/daemon/', 'src/runner/')
 FILE_CALL = re.compile(r'_*(f?open(?:at|dir)?|f?sync|fdatasync|rename(?:at2?)?|l?stat|statx|fstatat|statfs|access|faccessat|mkdir(?:at)?'
-                       r'|unlink(?:at)?|readlink(?:at)?|realpath|chmod|scandir|getpwnam|getgrnam|getaddrinfo)(?:64)?(?:_r|_2|_chk)?$')
+                       r'|unlink(?:at)?|readlink(?:at)?|realpath|chmod|scandir|getpwnam|getgrnam|getaddrinfo'
+                       r'|gmtime|localtime|mktime|tzset)(?:64)?(?:_r|_2|_chk)?$')
 
 
 def read_calls(build, sources):

@@ -4,6 +4,7 @@
 #include "agents/disk/scsi.h"
 #include "os/datagram.h"
 #include "os/program.h"
+#include "os/resident.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -167,7 +168,7 @@ int main(void)
 	(void)pthread_sigmask(SIG_BLOCK, &all, NULL);
 	if (p.alone) { /* quorumd asks for the same, and says when it is refused */
 		const struct sched_param low = {.sched_priority = sched_get_priority_min(SCHED_RR)};
-		(void)mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
+		(void)qd_resident_load();
 		(void)sched_setscheduler(0, SCHED_RR, &low);
 	}
 	if (!qd_program_keep_capabilities(1u << capability_for(p.given) | 1u << CAP_IPC_LOCK))

@@ -3,6 +3,7 @@
  * It reads nothing but heartbeats; the descriptors that it keeps open are described in runner/spare.h. */
 #include "os/log_sink.h"
 #include "group/liveness.h"
+#include "os/resident.h"
 #include "runner/spare.h"
 
 #include <errno.h>
@@ -12,7 +13,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -65,7 +65,7 @@ int main(int argc, char **argv)
 	/* Above the runner, which may hang in a loop. Best effort, as there. */
 	(void)sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK,
 				 &(struct sched_param){.sched_priority = 3});
-	(void)mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
+	(void)qd_resident_load();
 	if (!await_end(&limit_ms)) {
 		log_line("<3>quorum-spare: quorum-runner hangs: SIGKILL\n");
 		if (getppid() == runner.pid)

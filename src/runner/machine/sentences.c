@@ -222,7 +222,7 @@ static void add_repeated(struct sentence *s, const struct qd_instance *instance,
 		add(s, "its check is repeated: %s", op->line.text);
 		return;
 	}
-	if (gmtime_r(&since, &parts) != NULL) /* the local time would need a file */
+	if (gmtime_r(&since, &parts) != NULL)
 		(void)strftime(text, sizeof text, "%T UTC", &parts);
 	add(s, "unknown since %s, and its check is repeated: node %s %s", text, instance->env->machine->node,
 	    why_repeated(instance, op));
