@@ -165,13 +165,14 @@ static inline void turn_once(void)
 static inline bool until(bool (*holds)(const void *), const void *context, const char *what)
 {
 	const struct qd_mono end = qd_mono_add(qd_clock_now(), qd_span_ms(LIMIT_MS));
-	while (!holds(context) && !qd_mono_reached(qd_clock_now(), end))
+	bool held = holds(context); /* asked once: what a process shows may hold only for a moment */
+	for (; !held && !qd_mono_reached(qd_clock_now(), end); held = holds(context))
 		turn_once();
-	if (!unit_check(holds(context), __FILE__, __LINE__, "waited in vain for %s; %s", what, deeds()))
+	if (!unit_check(held, __FILE__, __LINE__, "waited in vain for %s; %s", what, deeds()))
 		for (uint32_t i = 0; i < told_count; i++)
 			(void)printf("%08" PRIx32 " is %s by order %" PRIu64 ": %s\n", told[i].group.id,
 				     qd_group_is_name(told[i].group.is), told[i].turn, told[i].text);
-	return holds(context);
+	return held;
 }
 
 static inline const struct qd_runner_message *of(const char *group)

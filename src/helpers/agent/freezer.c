@@ -180,7 +180,7 @@ static int visit(const char *cgroup, visit_fn *fn)
 	const bool hybrid = access("/sys/fs/cgroup/cgroup.controllers", F_OK) != 0;
 	if (snprintf(top, sizeof top, "/sys/fs/cgroup%s%s", hybrid ? "/unified" : "", cgroup) >= PATH_MAX)
 		return -ENAMETOOLONG;
-	FTS *tree = fts_open((char *[]){top, NULL}, FTS_PHYSICAL | FTS_NOCHDIR | FTS_NOSTAT, NULL);
+	FTS *tree = fts_open((char *[]){top, NULL}, FTS_PHYSICAL | FTS_NOCHDIR, NULL);
 	if (tree == NULL)
 		return -errno;
 	int sum = 0;

@@ -98,8 +98,8 @@ static void find_earlier(struct qd_cgroups *c, const char *name)
 {
 	char mount[QD_CGROUP_FOLDER_MAX];
 	(void)snprintf(mount, sizeof mount, "%.*s", (int)c->mount_bytes, c->folder);
-	FTS *tree =
-		fts_open((char *[]){mount, NULL}, FTS_PHYSICAL | FTS_NOCHDIR | FTS_NOSTAT | FTS_XDEV, NULL);
+	/* FTS_NOSTAT trusts the link count, and misses a folder when another is made meanwhile. */
+	FTS *tree = fts_open((char *[]){mount, NULL}, FTS_PHYSICAL | FTS_NOCHDIR | FTS_XDEV, NULL);
 	for (const FTSENT *e = tree != NULL ? fts_read(tree) : NULL; e != NULL; e = fts_read(tree)) {
 		struct stat st;
 		if (e->fts_info == FTS_D && strcmp(e->fts_name, name) == 0 &&
