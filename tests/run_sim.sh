@@ -175,13 +175,14 @@ shutdown) exec build/mutants/sim --one-shutdown --seeds 1.."$count" --keep-going
 restart) exec build/mutants/sim --one-restart --seeds 1.."$count" --keep-going ;;
 lost) exec build/mutants/sim --lost-disks --seeds 1.."$count" --keep-going ;;
 cable) exec build/mutants/sim --bad-cable --seeds 1.."$count" --keep-going ;;
+sick) exec build/mutants/sim --sick-disk --seeds 1.."$count" --keep-going ;;
 kernel) exec build/mutants/sim --kernel-paths --seeds 1.."$count" --keep-going ;;
 kernel-cluster) exec build/mutants/sim --mode cluster --kernel-paths --seeds 1.."$count" --keep-going ;;
 permits) exec build/mutants/sim --permits --seeds 1.."$count" --keep-going ;;
 odd) exec build/mutants/sim --odd-target --seeds 1.."$count" --keep-going ;;
 odd-permits) exec build/mutants/sim --odd-target --permits --seeds 1.."$count" --keep-going ;;
 mutants | shrink | digest | excuses) ;;
-*) echo "usage: tests/run_sim.sh seeds|cluster|share|groups|orders|farm|after-farm|death|shutdown|restart|lost|cable|permits|kernel|kernel-cluster|odd|odd-permits|excuses|digest|mutants|shrink [N]" >&2; exit 64 ;;
+*) echo "usage: tests/run_sim.sh seeds|cluster|share|groups|orders|farm|after-farm|death|shutdown|restart|lost|sick|cable|permits|kernel|kernel-cluster|odd|odd-permits|excuses|digest|mutants|shrink [N]" >&2; exit 64 ;;
 esac
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT

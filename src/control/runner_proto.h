@@ -12,6 +12,7 @@
 
 #include "base/time.h"
 #include "core/event.h"
+#include "core/relief.h"
 #include "core/trace.h"
 #include "control/checks.h"
 #include "control/failure.h"
@@ -27,7 +28,7 @@
 
 enum {
 	QD_RUNNER_FD = 3,
-	QD_RUNNER_VERSION = 18,
+	QD_RUNNER_VERSION = 19,
 	QD_RUNNER_PACKET_MAX = 6144,
 	QD_RUNNER_NAME_MAX = 64,
 	QD_RUNNER_FILE_MAX = 256,
@@ -41,7 +42,7 @@ enum qd_order_kind {
 	QD_ORDER_CONFIG, /* first of all, and again at a reload */
 	QD_ORDER_START,	 /* QD_ACTION_GROUP_START: epoch, turn, begin_stop, stopped_by */
 	QD_ORDER_STOP,	 /* QD_ACTION_GROUP_STOP: turn, stopped_by */
-	QD_ORDER_LEASE,	 /* QD_ACTION_LEASE: begin_stop, stopped_by */
+	QD_ORDER_LEASE,	 /* QD_ACTION_LEASE: begin_stop, stopped_by, relief */
 	QD_ORDER_QUIT,	 /* stop what runs, end quorum-api, exit */
 	QD_ORDER_TABLE, /* the groups from now on: a struct qd_table in the sealed memfd that comes with the packet.
 			  * What runs with another definition, or is in it no more, is stopped with its old one. */
@@ -125,6 +126,7 @@ struct qd_order {
 	uint64_t turn; /* QD_ORDER_GROUP_*: rises for all groups together */
 	struct qd_mono begin_stop;
 	struct qd_mono stopped_by;
+	struct qd_relief relief;
 	uint32_t group;			/* QD_ORDER_GROUP_*, QD_ORDER_RESOURCE_*: its id */
 	uint32_t resource;		/* qd_group_id() of its name */
 	struct qd_runner_config config; /* QD_ORDER_CONFIG */
@@ -214,6 +216,10 @@ static inline void qd_order_fields(struct qd_fields *f, struct qd_order *o)
 	qd_field_u64(f, &o->turn);
 	qd_field_mono(f, &o->begin_stop);
 	qd_field_mono(f, &o->stopped_by);
+	if (o->kind == QD_ORDER_LEASE) {
+		qd_field_u64(f, &o->relief.takers);
+		o->relief.resets = qd_field_below(f, o->relief.resets ? 1 : 0, 2) != 0;
+	}
 	if (o->kind == QD_ORDER_GROUP_START || o->kind == QD_ORDER_GROUP_STOP ||
 	    o->kind == QD_ORDER_GROUP_RECOVER || o->kind == QD_ORDER_GROUP_SUSPEND ||
 	    o->kind == QD_ORDER_GROUP_RESUME || o->kind == QD_ORDER_GROUP_EVICT ||

@@ -6,6 +6,7 @@
 #include "base/time.h"
 #include "codec/msg.h"
 #include "core/op.h"
+#include "core/relief.h"
 #include "core/trace.h"
 #include "codec/witness_msg.h"
 
@@ -64,6 +65,7 @@ struct qd_action {
 			uint64_t turn;		   /* the report to this order carries it */
 			struct qd_mono begin_stop; /* without a renewal, the runner then stops */
 			struct qd_mono stopped_by; /* everything has stopped, or the machine is reset */
+			struct qd_relief relief;   /* QD_ACTION_LEASE, with groups */
 		} group;
 		struct {
 			bool mine;
@@ -74,6 +76,7 @@ struct qd_action {
 			uint32_t index;
 			uint32_t to;
 			uint32_t links;
+			uint32_t copies; /* on each */
 		} send;
 		struct {
 			uint64_t turn; /* QD_EVENT_PERSISTED carries it */

@@ -10,6 +10,7 @@ enum {
 	CALL_PART = 8, /* of a delay: the least time for an exchange that follows a call */
 	CLEAN_EXCHANGES = 16,
 	LOSSY_GAPS = 3,
+	COPIES = 8, /* of a packet; at 50 % loss, 1 of 256 is still lost */
 };
 
 /* A packet and where it belongs. */
@@ -32,6 +33,11 @@ static const struct qd_link_config *config_of(const struct qd_links *l, uint32_t
 static bool begins(const struct qd_links *l, uint32_t id)
 {
 	return l->config.node_id < id;
+}
+
+static bool is_pair(const struct qd_links *l)
+{
+	return qd_set_count(l->config.peers) == 1 && QD_RULE(LOSSY_PAIR_REPEATS);
 }
 
 /* 0 means "none". */
@@ -172,6 +178,9 @@ static void begin(struct qd_links *l, uint32_t id, uint32_t k, struct qd_mono no
 		const uint64_t spread_ns = qd_rand_below(&l->rand, (uint64_t)(delay.ns - least_ns));
 		next = qd_mono_add(now, (struct qd_span){least_ns + (int64_t)spread_ns});
 	} else if (!link->complete) {
+		/* The other end does not see that its last packet is lost, and so sends no copies. It has answered. */
+		if (is_pair(l) && link->up && link->answers != 0)
+			link->missed = 0;
 		miss(l, id, k);
 	}
 	link->next = next;
@@ -530,6 +539,16 @@ uint32_t qd_links_to(const struct qd_links *l, uint32_t id)
 		return 0;
 	const struct qd_peer *p = &l->peers[id - 1];
 	return p->up != 0 ? p->up : p->used;
+}
+
+uint32_t qd_links_copies(const struct qd_links *l, const struct qd_msg *msg, uint32_t links)
+{
+	if (!is_pair(l) || (l->heard & ~l->losses.whole) == 0)
+		return 1;
+	/* This one measures the loss. */
+	const bool is_sample =
+		msg->kind == QD_MSG_HELLO && l->peers[msg->to - 1].links[__builtin_ctz(links)].missed == 0;
+	return is_sample ? 1 : COPIES;
 }
 
 uint64_t qd_links_heard(const struct qd_links *l)

@@ -190,6 +190,9 @@ bool qd_links_address(struct qd_links *l, struct qd_msg *msg);
 
 /* Mask of links to a node that are up; all used ones when none is. */
 uint32_t qd_links_to(const struct qd_links *l, uint32_t id);
+/* How often a packet is sent on those. The two nodes of a pair cannot tell whose cable loses packets, so they keep the
+ * link up instead. */
+uint32_t qd_links_copies(const struct qd_links *l, const struct qd_msg *msg, uint32_t links);
 
 /* Nodes with a link up. */
 uint64_t qd_links_heard(const struct qd_links *l);

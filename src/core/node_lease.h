@@ -10,12 +10,14 @@
 struct qd_node_lease {
 	uint64_t epoch; /* of the view that this node is in; 0: none */
 	uint64_t members;
-	uint64_t silent; /* nodes whose last report may be outdated */
-	uint64_t nodes;	 /* that are configured */
-	uint64_t paused; /* nodes that start nothing */
-	uint64_t unfit;	 /* members that are chosen last */
-	uint64_t stuck;	 /* those of them that cannot stop something */
-	uint64_t doomed; /* those of these that are reset once their other groups have left */
+	uint64_t silent;     /* nodes whose last report may be outdated */
+	uint64_t nodes;	     /* that are configured */
+	uint64_t paused;     /* nodes that start nothing */
+	uint64_t unfit;	     /* members that are chosen last */
+	uint64_t disabled;   /* those of them whose store fails, or that cannot execute programs */
+	uint64_t stuck;	     /* those of them that cannot stop something */
+	uint64_t doomed;     /* those of these that are reset once their other groups have left */
+	uint64_t unwritable; /* members whose store fails: no next view has them */
 	uint32_t leader;
 	uint64_t breaks;    /* counts views that may have reassigned this node's work */
 	uint64_t last_edit; /* `breaks` after the last one that may also have changed the text */
@@ -28,7 +30,6 @@ struct qd_node_lease {
 	bool leaves;
 	bool may_reset;	     /* it has a watchdog, and its settings allow that for a stuck stop */
 	bool is_dispensable; /* qd_unfit_is_dispensable() */
-	bool store_fails;    /* its own disk cannot be written, or does not answer */
 	bool adopting;	     /* what an earlier quorumd has left is neither stopped nor adopted yet */
 	bool out;	     /* what runs here is unknown: nothing starts */
 	struct qd_mono superseded_at; /* no lease, and from then on others have its work; 0: not known */

@@ -215,6 +215,11 @@
 	X(MEMORY_ALL_USED, "G.19", "a group moves because some cgroup has reached its own limit")            \
 	X(MEMORY_SHAKY, "G.19", "a group moves to a node that is short of memory, too")                      \
 	X(MEMORY_EXCUSES, "G.19", "a check that waits for memory is a failure of the service")               \
+	X(UNREADABLE_EXCUSES, "G.19", "a check that cannot be read from disk is a failure of the service")   \
+	X(UNREADABLE_EVICTS, "G.19", "a group stays on a node that cannot read its agents")                  \
+	X(UNREADABLE_LASTS, "G.19", "a group moves before the others have probed their disks")               \
+	X(UNREADABLE_TAKER, "G.19", "a group moves to a node whose system disk fails, too")                  \
+	X(UNREADABLE_RESET, "G.19", "a group is killed although only a reset could free it")                 \
 	X(EVICT_FOR_READER, "G.19", "a group leaves its node although no other one reads its disks")         \
 	X(EVICT_HARMLESS, "G.19", "an evicted group starts elsewhere before it is harmless")                 \
 	X(PROBE_STEADY, "G.19", "the first answer of a disk counts as steady access")                        \
@@ -375,6 +380,8 @@
 	X(LOSSY_EXCLUDES_NOBODY, "M.8",                                                                      \
 	  "a leader whose links lose packets excludes a node that others hear")                              \
 	X(LOSSY_STAYS_OUT, "M.8", "a node whose links lose packets joins again and again")                   \
+	X(LOSSY_DISPLACES_NOBODY, "M.8", "a lossy voter keeps a sound node without a vote out")              \
+	X(LOSSY_PAIR_REPEATS, "M.8", "the lossy link of a pair goes down")                                   \
 	X(SYMPTOMS_AGREED, "M.8", "nodes are ranked by flags that an older release does not see")            \
 	X(FLAPS_KEEPS_VOTE, "M.8", "a node that has dropped out too often stays out")                        \
 	X(WORKING_VIEW_KEPT, "M.8", "a view that works is given up for a tiebreaker that does not answer")   \

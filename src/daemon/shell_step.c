@@ -81,6 +81,7 @@ static void order(struct qd_shell *s, enum qd_order_kind kind, const struct qd_a
 		.turn = a->u.group.turn,
 		.begin_stop = a->u.group.begin_stop,
 		.stopped_by = a->u.group.stopped_by,
+		.relief = a->u.group.relief,
 	};
 	if (s->runner.fd < 0 &&
 	    kind != QD_ORDER_LEASE) { /* the runner is lost: the group's state is unknown */
@@ -151,8 +152,9 @@ static void perform(struct qd_shell *s, const struct qd_action *a)
 		s->off = true;
 		break;
 	case QD_ACTION_SEND:
-		qd_shell_net_send(s->net, &s->step->out.sends[a->u.send.index], a->u.send.to,
-				  a->u.send.links);
+		for (uint32_t i = 0; i < a->u.send.copies; i++)
+			qd_shell_net_send(s->net, &s->step->out.sends[a->u.send.index], a->u.send.to,
+					  a->u.send.links);
 		break;
 	case QD_ACTION_PERSIST:
 		qd_shell_config_persist(s->config, a->u.persist.turn, a->u.persist.from,

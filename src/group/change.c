@@ -242,7 +242,8 @@ uint64_t qd_change_who_prechecks(const struct qd_node *n, uint64_t paused)
 	struct qd_node_lease lease;
 	qd_node_lease_get(n, &lease);
 	const uint64_t others = n->cluster.leader.view.members & ~qd_set_of(n->config.node_id);
-	return n->cluster.state == QD_CLUSTER_LEADING ? others & ~(lease.unfit & paused) : 0;
+	const uint64_t excused = lease.unfit & paused & ~n->cluster.sees_no_symptoms;
+	return n->cluster.state == QD_CLUSTER_LEADING ? others & ~excused : 0;
 }
 
 bool qd_change_is_validated_by(const struct qd_node *n)

@@ -51,7 +51,7 @@ struct qd_objection {
 void qd_change_note_leftover(struct qd_groups *g, const struct qd_event *ev);
 
 /* The members that the leader asks whether they can use a new configuration. An unfit one has no say in a configuration
- * in which it is `paused`. */
+ * in which it is `paused`, unless its release may not know a setting of that. */
 uint64_t qd_change_who_prechecks(const struct qd_node *n, uint64_t paused);
 
 /* Whether this node validates changes: it leads, or its leader's release leaves that to quorumctl. */

@@ -166,6 +166,7 @@ bool qd_evict_is_due(const struct qd_group_slot *s);
 
 /* --- unfit.c: this node's symptoms, and its reset */
 void qd_group_unfit_tick(struct qd_groups_context *t);
+struct qd_relief qd_group_unfit_relief(const struct qd_groups *g);
 
 /* --- constraints.c: rules between groups */
 /* Makes the constraints symmetric, and orders the groups by importance. */

@@ -31,11 +31,12 @@ enum qd_reaction {
 /* How something went wrong. */
 struct qd_fault {
 	enum qd_cause cause;
-	uint8_t status; /* exit status of the agent or command; 0: none */
-	bool lasting;	/* no retry helps: it is not installed, or refuses its parameters */
-	bool blameless; /* of a check: the node failed to complete it, so it proves nothing */
-	bool lacking;	/* the node lacks a carrier or the bus */
-	bool starved;	/* the group's disks do not answer or the memory is short, now or a moment ago */
+	uint8_t status;	 /* exit status of the agent or command; 0: none */
+	bool lasting;	 /* no retry helps: it is not installed, or refuses its parameters */
+	bool blameless;	 /* of a check: the node failed to complete it, so it proves nothing */
+	bool lacking;	 /* the node lacks a carrier or the bus */
+	bool unreadable; /* of a check: the disk with its program fails or hangs */
+	bool starved;	 /* the group's disks do not answer or the memory is short, now or a moment ago */
 };
 
 /* The cause is an added check (check_tcp ...), whose target may be outside the node. */

@@ -53,7 +53,7 @@ static struct qd_mono next_of(const struct qd_groups *g, struct qd_mono now)
 		at = qd_mono_min(at, g->lease.superseded_at);
 	if (qd_mono_before(now, g->reset_at))
 		at = qd_mono_min(at, g->reset_at);
-	if (g->lease.store_fails && qd_mono_before(now, g->drained_by))
+	if (qd_set_has(g->lease.unwritable, g->node_id) && qd_mono_before(now, g->drained_by))
 		at = qd_mono_min(at, g->drained_by);
 	if (g->lease.adopting && qd_mono_before(now, g->old_lease_end))
 		at = qd_mono_min(at, g->old_lease_end);
@@ -156,6 +156,13 @@ static void settle(struct qd_groups *g, const struct qd_event *ev)
 
 /* ------------------------------------------------ the step */
 
+static void add_relief(const struct qd_groups *g, struct qd_actions *out)
+{
+	for (uint32_t i = 0; i < out->count; i++)
+		if (out->list[i].kind == QD_ACTION_LEASE)
+			out->list[i].u.group.relief = qd_group_unfit_relief(g);
+}
+
 void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_event *ev, struct qd_actions *out)
 {
 	struct qd_groups_context t = {.g = g,
@@ -206,6 +213,7 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 	if (!rests)
 		qd_groups_tick(&t, ev, n->for_groups);
 	qd_node_has_symptoms(n, g->symptoms);
+	add_relief(g, out);
 	if (is_recovering(g))
 		qd_node_takes_over(n);
 	if (g->used_up && g->lease.leads)

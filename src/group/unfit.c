@@ -20,7 +20,14 @@ static bool is_at_work(const struct qd_group_slot *s)
 	return qd_group_may_run(s->is) && s->is != QD_GROUP_IS_STUCK && !(s->abandoned && s->harmless);
 }
 
-static enum qd_reset_bar find_bar(const struct qd_groups *g)
+static bool is_ailing(const struct qd_group_slot *s)
+{
+	return is_blocked(s) || s->cannot_execute;
+}
+
+/* `needs_reset`: the groups that it would be for. */
+static enum qd_reset_bar find_bar(const struct qd_groups *g,
+				  bool (*needs_reset)(const struct qd_group_slot *))
 {
 	bool helps = false, repeats = false, has_resident = false;
 	for (uint32_t i = 0; i < g->count; i++) {
@@ -28,8 +35,8 @@ static enum qd_reset_bar find_bar(const struct qd_groups *g)
 		const bool could_go = s->known && s->wanted && others_for(g, s) != 0;
 		if (s->maintenance == g->node_id && QD_RULE(RESET_SPARES_WORK))
 			return QD_RESET_BAR_RESIDENT;
-		helps = helps || (is_blocked(s) && could_go && s->maintenance == 0);
-		repeats = repeats || (is_blocked(s) && s->was_stuck_elsewhere);
+		helps = helps || (needs_reset(s) && could_go && s->maintenance == 0);
+		repeats = repeats || (needs_reset(s) && s->was_stuck_elsewhere);
 		has_resident = has_resident || (is_at_work(s) && s->wanted && s->farm == 0 && !could_go);
 	}
 	if (!helps || g->stale)
@@ -56,7 +63,8 @@ static void note_stuck_elsewhere(const struct qd_groups *g, struct qd_group_slot
 /* Where the system disk fails, any stop may hang on a page of its program, for all of its stop_timeout. */
 static bool awaits_drain(const struct qd_groups *g, struct qd_mono now)
 {
-	if (g->lease.store_fails && qd_mono_reached(now, g->drained_by) && QD_RULE(RESET_BOUNDED))
+	if (qd_set_has(g->lease.unwritable, g->node_id) && qd_mono_reached(now, g->drained_by) &&
+	    QD_RULE(RESET_BOUNDED))
 		return false;
 	for (uint32_t i = 0; i < g->count; i++)
 		if (is_at_work(&g->slots[i]))
@@ -85,7 +93,7 @@ void qd_group_unfit_tick(struct qd_groups_context *context)
 		g->symptoms |= s->is == QD_GROUP_IS_STUCK ? QD_NEWS_STOP_STUCK : 0u;
 		blocks = blocks || is_blocked(s);
 	}
-	g->reset_bar = blocks ? find_bar(g) : QD_RESET_BAR_USELESS;
+	g->reset_bar = blocks ? find_bar(g, is_blocked) : QD_RESET_BAR_USELESS;
 	if (!blocks)
 		g->reset_at = QD_MONO_ZERO;
 	else if (g->reset_at.ns == 0)
@@ -100,4 +108,12 @@ void qd_group_unfit_tick(struct qd_groups_context *context)
 	g->symptoms |= QD_NEWS_JOIN_ONLY;
 	if (qd_set_has(g->lease.doomed, g->node_id)) /* the others have been told */
 		order_reset(context);
+}
+
+struct qd_relief qd_group_unfit_relief(const struct qd_groups *g)
+{
+	const struct qd_node_lease *lease = &g->lease;
+	return (struct qd_relief){
+		.takers = lease->members & ~lease->paused & ~lease->disabled & ~qd_set_of(g->node_id),
+		.resets = lease->is_dispensable && find_bar(g, is_ailing) == QD_RESET_BAR_NONE};
 }

@@ -88,11 +88,22 @@ bool qd_process_enter(int cgroup_fd)
 	return procs >= 0 && write(procs, "0", 1) == 1 && close(procs) == 0;
 }
 
+static _Noreturn void give_up(const struct qd_process_start *start, const char *why)
+{
+	const char problem = errno == EIO ? EIO : 0;
+	(void)dprintf(STDERR_FILENO, QD_NOT_EXECUTED "%s\n", why);
+	if (start->exec_fd > 0)
+		(void)!write(EXEC_FD, &problem, 1); /* fails when that runner has gone */
+	_exit(127);
+}
+
 /* A copy that cannot be made is a call that fails: unlike a program that is missing, the script may have run here before. */
 static void make_copy(const struct qd_process_start *start)
 {
 	char why[QD_SCRIPT_COPY_WHY_MAX];
 	const bool made = qd_script_copy_make(start->copy, why);
+	if (!made && errno == EIO)
+		give_up(start, why);
 	if (why[0] != '\0')
 		(void)dprintf(STDERR_FILENO, "%s\n", why);
 	if (!made)
@@ -160,6 +171,7 @@ static void execute(const struct qd_process_start *start, const char *const *own
 		       is_there ? "its first line names no installed program, or ends with CR LF"
 				: strerrordesc_np(problem));
 	free((void *)joined);
+	errno = problem;
 }
 
 /* No program inherits anything from it, and a suspension waits for it: it sets up no more than it needs. */
@@ -202,15 +214,13 @@ static _Noreturn void become(const struct qd_process_start *start)
 	    dup2(out, STDOUT_FILENO) < 0 || dup2(out, STDERR_FILENO) < 0 || !close_others(start->exec_fd))
 		_exit(126);
 	char why[QD_SCRIPT_COPY_WHY_MAX]; /* checked here, where a file system that hangs holds up nobody else */
+	errno = 0;
 	const char *const *own = start->prepare != NULL ? start->prepare(start, why) : start->variables;
 	if (start->copy != NULL)
 		make_copy(start);
 	if (own != NULL)
 		execute(start, own, why);
-	(void)dprintf(STDERR_FILENO, QD_NOT_EXECUTED "%s\n", why);
-	if (start->exec_fd > 0)
-		(void)!write(EXEC_FD, "", 1); /* fails when that runner has gone */
-	_exit(127);
+	give_up(start, why);
 }
 
 pid_t qd_process_spawn(const struct qd_process_start *start)

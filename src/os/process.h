@@ -33,7 +33,7 @@ struct qd_process_start {
 	int output_fd;		      /* standard output and error of the process; -1: those of this one */
 	int input_fd;		      /* its standard input; 0 or less: /dev/null */
 	/* The writing end of a close-on-exec pipe; 0: none. Its reader gets the end of the file at the exec, and one byte
-	 * if the file is not executed. */
+	 * if the file is not executed: EIO if its disk has given an error, otherwise 0. */
 	int exec_fd;
 	bool leaves_nothing; /* in a room: what it started and left in its session is killed when it ends */
 	bool owned;	     /* the file is executed only if nobody but root can change it */

@@ -166,7 +166,9 @@ bool qd_script_copy_make(const struct qd_script_copy *c, char why[QD_SCRIPT_COPY
 	struct stat st;
 	why[0] = '\0';
 	qd_script_copy_path(c, path);
-	if (check_copy(path, c->text, &st) == QD_SCRIPT_COPY_OK) {
+	const enum qd_script_copy_is is = check_copy(path, c->text, &st);
+	const bool is_unreadable = is == QD_SCRIPT_COPY_UNREAD && errno == EIO;
+	if (is == QD_SCRIPT_COPY_OK) {
 		if (is_older(&st, MARK_AFTER_S))
 			(void)utimensat(AT_FDCWD, path, NULL,
 					AT_SYMLINK_NOFOLLOW); /* else it is made again */
@@ -185,6 +187,7 @@ bool qd_script_copy_make(const struct qd_script_copy *c, char why[QD_SCRIPT_COPY
 		(void)snprintf(why, QD_SCRIPT_COPY_WHY_MAX, "script %.63s cannot be written to %s: %s",
 			       c->id + SUM_DIGITS + 1, folder, strerrordesc_np(errno));
 	if (all >= 0)
-		(void)close(all); /* and the lock ends */
+		(void)close(all);	     /* and the lock ends */
+	errno = is_unreadable ? EIO : errno; /* such a file system has become read-only */
 	return good;
 }

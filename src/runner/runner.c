@@ -188,6 +188,7 @@ void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, 
 	case QD_ORDER_LEASE:
 		qd_group_script_lease(&r->script, order, now);
 		qd_supervisor_lease(&r->machine.supervisor, order->begin_stop, order->stopped_by);
+		qd_supervisor_relief(&r->machine.supervisor, order->relief, now);
 		r->machine.supervisor.epoch = order->epoch;
 		break;
 	case QD_ORDER_QUIT:

@@ -3,6 +3,7 @@
 #include "group/ocf_status.h"
 #include "supervisor/agent.h"
 #include "supervisor/instance_internal.h"
+#include "supervisor/unreadable.h"
 
 enum {
 	CLEARED_MS = 10000,  /* about a takeover */
@@ -126,6 +127,7 @@ static void answer(struct qd_instance *instance, uint32_t i, struct qd_mono now)
 	    qd_operation_may_run(op))
 		did = op->did = QD_DID_GOOD; /* whatever else was wrong with it */
 	op->fault = fault_of(instance, i, now);
+	op->fault.unreadable = qd_unreadable_answer(instance, i, op->fault, now);
 	/* The node has held it up, so the next check may be the first to wait for a disk. */
 	if (op->fault.blameless)
 		op->hangs_since = QD_NEVER;
@@ -360,14 +362,16 @@ static void resume(struct qd_instance *instance, struct qd_mono now)
 static void evict(struct qd_instance *instance, struct qd_mono now)
 {
 	const bool has_no_memory = qd_instance_has_no_memory(instance);
-	if (!has_no_memory && instance->disks.access != QD_ACCESS_LOST &&
+	const bool is_unreadable = qd_unreadable_resource(instance) != QD_RESOURCE_ANY;
+	const bool hurries = has_no_memory || (is_unreadable && qd_unreadable_needs_reset(instance));
+	if (!has_no_memory && !is_unreadable && instance->disks.access != QD_ACCESS_LOST &&
 	    (instance->surroundings.lacking != 0 || instance->env->memory.access != QD_ACCESS_UNKNOWN)) {
 		qd_lifecycle_stop(&instance->lifecycle, now); /* with its disks it can stop in order */
 		return;
 	}
 	qd_instance_explain_eviction(instance, now);
 	qd_lifecycle_evict(&instance->lifecycle, now);
-	if (has_no_memory) { /* a polite stop would only use up its time */
+	if (hurries) { /* a polite stop would only use up its time */
 		take_asks(instance, now);
 		qd_lifecycle_hurry(&instance->lifecycle, now);
 	}

@@ -5,6 +5,7 @@
 #ifndef QD_SUPERVISOR_INSTANCE_H
 #define QD_SUPERVISOR_INSTANCE_H
 
+#include "core/relief.h"
 #include "core/rules.h"
 #include "supervisor/stall.h"
 #include "supervisor/definition.h"
@@ -19,6 +20,7 @@ struct qd_instance_env {
 	struct qd_machine *machine;
 	struct qd_stall stall;
 	struct qd_memory_watch memory;
+	struct qd_relief relief;
 	struct qd_probe_times probe; /* also for what the surroundings lack, and for the memory */
 	bool check_is_half_over;     /* others are to be checked early */
 };

@@ -2,6 +2,7 @@
 /* What an instance reports: the states of its group and resources, their reason, and the access to its disks. */
 #include "group/ocf_status.h"
 #include "supervisor/instance_internal.h"
+#include "supervisor/unreadable.h"
 
 enum { PENDING_MS = 3000 };
 
@@ -195,7 +196,7 @@ static void update_fitness(struct qd_instance *instance, struct qd_mono now)
 	if (fitness == QD_ACCESS_STEADY && !is_meant && surroundings->standby == QD_STANDBY_UNKNOWN &&
 	    QD_RULE(LACK_UNPROBED))
 		fitness = QD_ACCESS_UNKNOWN;
-	if (qd_instance_has_no_memory(instance))
+	if (qd_instance_has_no_memory(instance) || qd_unreadable_leaves(instance, now))
 		fitness = QD_ACCESS_LOST;
 	else if (instance->env->memory.access == QD_ACCESS_SHAKY && fitness != QD_ACCESS_LOST)
 		fitness = QD_ACCESS_SHAKY;
@@ -248,7 +249,8 @@ void qd_instance_memory_changed(struct qd_instance *instance, struct qd_mono now
 
 void qd_instance_explain_eviction(struct qd_instance *instance, struct qd_mono now)
 {
-	const uint32_t i = qd_instance_has_no_memory(instance) ? 0 : disk_resource(instance);
+	uint32_t i = qd_instance_has_no_memory(instance) ? 0 : qd_unreadable_resource(instance);
+	i = i != QD_RESOURCE_ANY ? i : disk_resource(instance);
 	if (i != QD_RESOURCE_ANY && !instance->lifecycle.evicted)
 		qd_instance_explain(instance, QD_REASON_EVICTED, i, now);
 }

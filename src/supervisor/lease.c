@@ -2,12 +2,21 @@
 /* Enforces the end of the lease: the groups are suspended or stopped, then killed, and then the machine is reset. */
 #include "core/lease.h"
 #include "supervisor/supervisor_internal.h"
+#include "supervisor/unreadable.h"
 
 void qd_supervisor_lease(struct qd_supervisor *supervisor, struct qd_mono begin_stop,
 			 struct qd_mono stopped_by)
 {
 	if (qd_window_renew(&supervisor->lease, begin_stop, stopped_by))
 		supervisor->lease_phase = QD_LEASE_RUNS;
+}
+
+void qd_supervisor_relief(struct qd_supervisor *supervisor, struct qd_relief relief, struct qd_mono now)
+{
+	supervisor->env.relief = relief;
+	for (uint32_t i = 0; i < supervisor->count; i++)
+		if (qd_unreadable_resource(supervisor->list[i]) != QD_RESOURCE_ANY)
+			supervisor->list[i]->next = now;
 }
 
 uint32_t qd_supervisor_armed_count(const struct qd_supervisor *supervisor)

@@ -70,6 +70,7 @@ enum qd_exec {
 	QD_EXEC_PENDING = 0, /* the process has not reached its program yet */
 	QD_EXEC_DONE,	     /* it has, or it has ended otherwise */
 	QD_EXEC_FAILED,	     /* the program is missing or unsafe, or so is a secret */
+	QD_EXEC_UNREADABLE,  /* its disk has given an error */
 };
 
 enum { QD_LINE_MAX = 200 };

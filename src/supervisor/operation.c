@@ -88,6 +88,7 @@ void qd_operation_init(struct qd_operation *op, bool is_noted)
 	*op = (struct qd_operation){.poll_at = QD_NEVER,
 				    .leave_by = QD_NEVER,
 				    .hangs_since = QD_NEVER,
+				    .unreadable_at = QD_NEVER,
 				    .watch = -1,
 				    .presence = is_noted ? QD_PRESENCE_NOTED : QD_PRESENCE_NONE,
 				    .is_noted = is_noted};
@@ -229,6 +230,8 @@ bool qd_operation_has_died(struct qd_operation *op, const struct qd_subject *sub
 	if (!op->has_processes || (!crashed && !qd_machine_is_empty(&subject->scope)))
 		return false;
 	op->has_processes = false;
+	if (!qd_agent_is_command(subject->scope.resource))
+		op->main_process = QD_MAIN_GONE;
 	return true;
 }
 
@@ -324,6 +327,7 @@ static bool spawn(struct qd_operation *op, const struct qd_subject *subject, enu
 	}
 	move(op, QD_OPERATION_RUNNING);
 	op->has_spawned = true;
+	op->exec = QD_EXEC_DONE;
 	op->leave_by = QD_NEVER;
 	op->poll_at = launches_command(op, subject) ? qd_mono_add(now, qd_span_ms(STAYS_MS)) : QD_NEVER;
 	op->pause = qd_span_ms(POLL_FIRST_MS);
@@ -556,6 +560,8 @@ static void send_kill(struct qd_operation *op, const struct qd_subject *subject,
 	const enum qd_operation_kill what = op->kill;
 	const bool has_call = op->phase == QD_OPERATION_RUNNING;
 	op->kill = QD_KILL_NOTHING;
+	if (has_call && op->exec == QD_EXEC_DONE) /* its end would look like an exec */
+		op->exec = qd_machine_exec_state(&op->child);
 	if (has_call && what == QD_KILL_SCOPE)
 		note_unstarted(op, &subject->scope);
 	if (what == QD_KILL_SCOPE || (has_call && launches_command(op, subject))) {
@@ -687,7 +693,9 @@ void qd_operation_exited(struct qd_operation *op, const struct qd_subject *subje
 {
 	const struct qd_scope *scope = &subject->scope;
 	qd_assert(op->phase == QD_OPERATION_RUNNING);
-	const bool executed = qd_machine_exec_state(&op->child) != QD_EXEC_FAILED;
+	const enum qd_exec exec = qd_machine_exec_state(&op->child);
+	const bool executed = exec != QD_EXEC_FAILED && exec != QD_EXEC_UNREADABLE;
+	op->exec = executed ? op->exec : exec;
 	const int32_t pid = release_child(op, scope);
 	op->exit = exit;
 	if (op->what == QD_DO_START && op->step == QD_CALL_MAIN)

@@ -27,7 +27,7 @@ enum qd_operation_phase {
 enum qd_operation_outcome {
 	QD_OPERATION_ANSWERED = 0,   /* by `exit`, or by a look at the processes */
 	QD_OPERATION_NOT_BEGUN,	     /* `problem` says why */
-	QD_OPERATION_NOT_EXECUTED,   /* QD_EXEC_FAILED */
+	QD_OPERATION_NOT_EXECUTED,   /* QD_EXEC_FAILED or QD_EXEC_UNREADABLE */
 	QD_OPERATION_REFUSED,	     /* qd_agent_refuses() */
 	QD_OPERATION_NOT_FROZEN,     /* the kernel has refused it */
 	QD_OPERATION_EXPOSED,	     /* so it was thawed again */
@@ -68,6 +68,7 @@ enum qd_main_process {
 	QD_MAIN_UNKNOWN = 0, /* there is none, or this runner is not told of its end */
 	QD_MAIN_RUNS,
 	QD_MAIN_ENDED,
+	QD_MAIN_GONE, /* of an agent: so are all processes that its start had left */
 };
 
 /* The durations of a resource's checks while it is online. */
@@ -87,6 +88,7 @@ struct qd_operation {
 	enum qd_operation_outcome outcome;
 	enum qd_resource_did did;
 	struct qd_child child;
+	enum qd_exec exec; /* of its last call, when that ended or was killed */
 	struct qd_exit exit;
 	int problem; /* an errno */
 	uint64_t found;
@@ -111,7 +113,9 @@ struct qd_operation {
 	int32_t straggler_pid; /* of a call that was killed, and still sleeps in the kernel; 0: none */
 	enum qd_resource_do straggler_does;
 	struct qd_mono hangs_since; /* every check since then has timed out; QD_NEVER: the last one has not */
-	int32_t starter_pid;	    /* of its last start, which may be the guard of what that left behind */
+	struct qd_mono
+		unreadable_at; /* its agent cannot be read, which counts from then on; QD_NEVER: it can */
+	int32_t starter_pid;   /* of its last start, which may be the guard of what that left behind */
 	enum qd_main_process main_process;
 	struct qd_exit main_exit; /* QD_MAIN_ENDED */
 	uint32_t stop_count;	  /* since it was last started or stopped; every second stop is forced */

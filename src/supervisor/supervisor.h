@@ -121,6 +121,8 @@ bool qd_supervisor_is_over(const struct qd_supervisor *supervisor, bool *good);
 
 void qd_supervisor_lease(struct qd_supervisor *supervisor, struct qd_mono begin_stop,
 			 struct qd_mono stopped_by);
+/* What has come with that. */
+void qd_supervisor_relief(struct qd_supervisor *supervisor, struct qd_relief relief, struct qd_mono now);
 /* How many groups the lease applies to. */
 uint32_t qd_supervisor_armed_count(const struct qd_supervisor *supervisor);
 /* There are some, and the lease is over or in its last R/6. */

@@ -116,7 +116,7 @@ static bool lacks_program(const struct sim *s, const struct sim_machine *m, stru
 	if (!blame_has_outage(s, m, task->group) || agents_has_tests(s, task->group, task->part) ||
 	    task->call.withdraws)
 		return false;
-	task->lacks_program = true;
+	task->exec = QD_EXEC_FAILED;
 	task->exit.status = NOT_EXECUTED;
 	task->at = host_local(s, m);
 	return true;

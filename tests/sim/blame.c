@@ -60,8 +60,8 @@ static bool awaits_probe(const struct sim *s, const struct sim_machine *m, const
 	    instance->order.kind != QD_GROUP_ORDER_NONE)
 		return false;
 	const enum qd_standby_answer known = instance->surroundings.standby;
-	const bool counts = sim_faults_has(&s->o.faults, SIM_FAULT_LINK_LACKS) || s->c.groups.lacked_t != 0 ||
-			    instance->disks.access != QD_ACCESS_UNKNOWN;
+	const bool counts = sim_faults_has(&s->o.faults, SIM_FAULT_LINK_LACKS) || s->o.c.sick_disk ||
+			    s->c.groups.lacked_t != 0 || instance->disks.access != QD_ACCESS_UNKNOWN;
 	const bool is_outdated =
 		counts && instance->age == QD_INSTANCE_CURRENT &&
 		known != (refuses(s, m, instance->group->line) ? QD_STANDBY_UNABLE : QD_STANDBY_ABLE);

@@ -41,6 +41,7 @@ struct sim_cluster_options {
 	bool returns;	      /* before that death a node is away and comes back */
 	bool bad_cable;	      /* with one_death: it only loses a part of its packets */
 	bool lost_disks; /* with one_death: of its paths to the data disks instead, or the array pauses */
+	bool sick_disk;	 /* with one_death: its system disk fails instead, or that of all */
 	bool one_death;	 /* nothing goes wrong but that, at healing */
 	bool permits;	 /* faults come in bursts, too */
 	struct qd_votes votes; /* of the first configuration */
@@ -195,9 +196,10 @@ struct sim_death {
 	bool of_leader;
 	bool is_doomed; /* it has lost its disks, and is drained for its reset */
 	bool has_history, has_moved;
-	bool untouched[SIM_GROUPS_MAX];	  /* it ran elsewhere */
-	bool orphaned[SIM_GROUPS_MAX];	  /* it ran there, has other owners, and has not begun on one yet */
-	uint8_t forecast[SIM_GROUPS_MAX]; /* enum sim_forecast, of those that ran there */
+	bool untouched[SIM_GROUPS_MAX];	   /* it ran elsewhere */
+	bool orphaned[SIM_GROUPS_MAX];	   /* it ran there, has other owners, and has not begun on one yet */
+	uint8_t forecast[SIM_GROUPS_MAX];  /* enum sim_forecast, of those that ran there */
+	uint64_t served_t[SIM_GROUPS_MAX]; /* it has worked last */
 };
 
 /* With --permits. */

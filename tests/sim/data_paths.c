@@ -19,7 +19,8 @@ bool data_paths_has_disk(const struct sim *s, uint32_t group)
 /* Other seeds are spared its rounds. */
 static bool is_probed(const struct sim *s)
 {
-	return s->o.c.lost_disks || sim_faults_has(&s->o.faults, SIM_FAULT_DATA_PATHS_CUT) ||
+	return s->o.c.lost_disks || s->o.c.sick_disk ||
+	       sim_faults_has(&s->o.faults, SIM_FAULT_DATA_PATHS_CUT) ||
 	       sim_faults_has(&s->o.faults, SIM_FAULT_ARRAY_PAUSE);
 }
 

@@ -124,6 +124,7 @@
 	X(STRAY_COPY, 0, "somebody starts a service where its group does not run")                           \
 	X(LINK_LACKS, 0, "a machine, or all, has no carrier for its addresses for a while")                  \
 	X(BAD_CABLE, 1, "a node loses a tenth to a half of its packets for a while")                         \
-	X(MEMORY_OUT, 0, "a machine, all, or one cgroup has no memory for a while")
+	X(MEMORY_OUT, 0, "a machine, all, or one cgroup has no memory for a while")                          \
+	X(SYSTEM_DISK, 0, "the system disk of a machine, or of all, fails or hangs for a while")
 
 #endif

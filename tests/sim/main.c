@@ -44,7 +44,7 @@ static void usage(void)
 			"[--kernel-paths] [--odd-target] [--restart-orders] [--maintenance] [--relations] "
 			"[--farm | --after-farm] "
 			"[--one-death | --one-shutdown | "
-			"--one-restart | --lost-disks | --bad-cable "
+			"--one-restart | --lost-disks | --sick-disk | --bad-cable "
 			"| --permits]\n"
 			"           [--no-fault NAME]... [--mutant NAME] [--keep-going] [--shrink]\n"
 			"           [--coverage] [--digest] [--bench]\n"
@@ -144,6 +144,7 @@ static bool flag(const char *name, struct args *a)
 		{"--one-shutdown", &a->request.one_shutdown},
 		{"--one-restart", &a->request.one_restart},
 		{"--lost-disks", &a->request.lost_disks},
+		{"--sick-disk", &a->request.sick_disk},
 		{"--bad-cable", &a->request.bad_cable},
 		{"--one-death", &a->request.one_death},
 		{"--relations", &a->request.relations},
@@ -161,15 +162,16 @@ static bool flag(const char *name, struct args *a)
 static void refuse_ignored_options(const struct args *a)
 {
 	const struct sim_request *r = &a->request;
-	const int calm = r->one_death + r->one_shutdown + r->one_restart + r->lost_disks + r->bad_cable;
+	const int calm =
+		r->one_death + r->one_shutdown + r->one_restart + r->lost_disks + r->sick_disk + r->bad_cable;
 	const int scenarios = calm + r->permits;
 	const bool has_views = r->cluster || scenarios > 0 || (a->hunt && !a->mode_given);
 	const struct {
 		bool applies;
 		const char *text;
 	} refusals[] = {
-		{scenarios > 1, "--one-death, --one-shutdown, --one-restart, --lost-disks, --bad-cable and "
-				"--permits exclude each other"},
+		{scenarios > 1, "--one-death, --one-shutdown, --one-restart, --lost-disks, --sick-disk, "
+				"--bad-cable and --permits exclude each other"},
 		{scenarios > 0 && a->mode_given && !r->cluster, "--mode disk has no scenarios"},
 		{r->one_death && r->share,
 		 "--one-death excludes --share, with which a survivor may suspend its groups"},
@@ -224,7 +226,7 @@ static void parse(int argc, char **argv, struct args *a)
 		a->request.cluster = is_of_views(a->mutant);
 	refuse_ignored_options(a);
 	a->request.one_death = a->request.one_death || a->request.one_shutdown || a->request.one_restart ||
-			       a->request.lost_disks || a->request.bad_cable;
+			       a->request.lost_disks || a->request.sick_disk || a->request.bad_cable;
 	a->request.cluster = a->request.cluster || a->request.one_death || a->request.permits;
 	const uint32_t nodes_max = a->request.cluster ? SIM_NODES_MAX : SIM_DISK_MACHINES_MAX;
 	if (a->request.nodes == 1 || a->request.nodes > nodes_max)
@@ -285,6 +287,7 @@ static void print_command(uint64_t seed, const struct sim_request *request, uint
 		printf(request->one_shutdown  ? " --one-shutdown"
 		       : request->one_restart ? " --one-restart"
 		       : request->lost_disks  ? " --lost-disks"
+		       : request->sick_disk   ? " --sick-disk"
 		       : request->bad_cable   ? " --bad-cable"
 					      : " --one-death");
 	if (request->permits)

@@ -191,12 +191,21 @@ static uint64_t fate(struct sim *s, struct sim_packet *p, uint32_t net, uint64_t
 	}
 }
 
-static void launch(struct sim *s, struct sim_packet *p, uint32_t net)
+/* The receiver drops all copies but the first, as after NET_TWICE. Any other fault hits them together. */
+static bool passes_cables(struct sim *s, const struct qd_msg *msg, uint32_t copies)
+{
+	for (uint32_t i = 0; i < copies; i++)
+		if (!loses(s, msg->from - 1) && !loses(s, msg->to - 1))
+			return true;
+	return false;
+}
+
+static void launch(struct sim *s, struct sim_packet *p, uint32_t net, uint32_t copies)
 {
 	const struct sim_net *n = &s->c.net;
 	const uint64_t until = n->cut_until[p->msg.from - 1][p->msg.to - 1][net];
 	uint64_t at = s->t + latency(s, net);
-	if (until > at || loses(s, p->msg.from - 1) || loses(s, p->msg.to - 1))
+	if (until > at || !passes_cables(s, &p->msg, copies))
 		return;
 	const uint64_t rate = n->storm_until > s->t ? 1000 + s->o.c.packet_rate * STORM : s->o.c.packet_rate;
 	if (!s->healed && (qd_rand_u64(&s->rand) & (PARTS - 1)) < rate)
@@ -295,7 +304,7 @@ void net_send(struct sim *s, struct sim_machine *m, const struct qd_action *a)
 	p->refs = 1; /* while it is being launched */
 	for (uint32_t i = 0; i < s->o.c.nets; i++)
 		if ((a->u.send.links >> i & 1) != 0)
-			launch(s, p, i);
+			launch(s, p, i, a->u.send.copies);
 	drop(s, p);
 	cluster_trap(s, m, msg->kind);
 }

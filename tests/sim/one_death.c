@@ -6,6 +6,7 @@
  * --one-restart: where the quorumd of every node is restarted, one after the other, and no group may be touched.
  * D3: nor does any node lose its vote.
  * --bad-cable: where it loses a tenth to a half of its packets for five minutes. Only D1 applies.
+ * --sick-disk: where its system disk fails or hangs, or that of all (system_disk.c).
  * --lost-disks: where it loses its paths to the data disks instead, or the array pauses for all and no group may be
  * touched. A group that has to yield to a lost one is exempt from D1, and one that has to wait for another from D2. */
 #include "group/forecast.h"
@@ -27,6 +28,7 @@ enum {
 	AFTERMATH_S = 40,
 	SETTLES_S = 30, /* after the death */
 	BAD_CABLE_S = 300,
+	SICK_DISK_S = 100,
 	PAUSE_MIN_S = 5,
 	PAUSE_MAX_S = 25,
 	EVENTS_LATER_MAX = 64,
@@ -61,6 +63,7 @@ void one_death_options(struct sim_options *o, struct qd_rand *r, const struct si
 	o->c.has_witness = qd_votes_tiebreaker(&o->c.votes) == QD_TIEBREAKER_WITNESS;
 	o->c.one_shutdown = request->one_shutdown;
 	o->c.lost_disks = request->lost_disks;
+	o->c.sick_disk = request->sick_disk;
 	o->c.bad_cable = request->bad_cable;
 	o->c.one_restart = request->one_restart;
 	/* Else the last node needs the disk, which its next start has only after C. */
@@ -84,7 +87,10 @@ void one_death_options(struct sim_options *o, struct qd_rand *r, const struct si
 	o->c.share = request->share && o->c.has_witness &&
 		     (o->c.one_restart || o->c.one_shutdown || o->c.lost_disks);
 	o->heal_ns = SETTLED_S * SIM_S + qd_rand_below(r, DEATH_WINDOW_S * SIM_S);
-	o->end_ns = o->heal_ns + (o->c.bad_cable ? BAD_CABLE_S : AFTERMATH_S) * SIM_S;
+	o->end_ns = o->heal_ns + (o->c.bad_cable   ? BAD_CABLE_S
+				  : o->c.sick_disk ? SICK_DISK_S
+						   : AFTERMATH_S) *
+					 SIM_S;
 }
 
 static void restart(struct sim *s, struct sim_machine *m)
@@ -93,9 +99,14 @@ static void restart(struct sim *s, struct sim_machine *m)
 	sim_push(s, s->t + RESTART_MS * SIM_MS, SIM_EV_PROCESS, m->index, 0, m->life);
 }
 
+static bool is_sickness(const struct sim *s)
+{
+	return s->o.c.lost_disks || s->o.c.sick_disk || s->o.c.bad_cable;
+}
+
 static bool is_plain_death(const struct sim *s)
 {
-	return !s->o.c.one_restart && !s->o.c.one_shutdown && !s->o.c.lost_disks && !s->o.c.bad_cable;
+	return !s->o.c.one_restart && !s->o.c.one_shutdown && !is_sickness(s);
 }
 
 /* Else the lowest id would always lead, which also begins every exchange of heartbeats, and no disk would have old keys. */
@@ -310,7 +321,9 @@ static void cut_power(struct sim *s)
 		    d->forecast[g] == SIM_FORECAST_UNKNOWN)
 			sim_fail(s, "D4: the leader of a calm cluster has no forecast for group %" PRIu32, g);
 	}
-	victim->dead = !s->o.c.lost_disks && !s->o.c.bad_cable;
+	victim->dead = !is_sickness(s);
+	if (s->o.c.sick_disk)
+		system_disk_strike(s, victim, disturbed);
 	if (s->o.c.lost_disks)
 		lose_disks(s, victim, disturbed);
 	expect(s, disturbed);
@@ -318,7 +331,7 @@ static void cut_power(struct sim *s)
 		fault_machine(s, victim, SIM_FAULT_SHUTDOWN);
 	else if (s->o.c.bad_cable)
 		net_spoil_cable(s, victim->index, SIM_NEVER);
-	else if (!s->o.c.lost_disks)
+	else if (victim->dead)
 		host_crash(s, victim, SIM_S);
 }
 
@@ -384,11 +397,12 @@ static void check_takeover(struct sim *s, uint32_t group)
 static void note_doom(struct sim *s)
 {
 	struct sim_death *d = &s->c.facts.death;
-	const struct sim_machine *victim = &s->machines[d->machine];
+	struct sim_machine *victim = &s->machines[d->machine];
 	bool disturbed[SIM_GROUPS_MAX] = {false};
 	if (d->is_doomed || !qd_set_has(victim->groups.lease.doomed, victim->node_id))
 		return;
 	d->is_doomed = true;
+	victim->dead = s->o.c.sick_disk; /* it will not boot */
 	for (uint32_t g = 0; g < s->c.groups.count; g++)
 		disturbed[g] = !d->untouched[g] || s->c.groups.machine[g] == d->machine;
 	constraints_spread(s, disturbed);
@@ -414,7 +428,7 @@ void one_death_step(struct sim *s)
 			(s->o.c.one_restart ? begin_restarts : cut_power)(s);
 		return;
 	}
-	if (s->o.c.lost_disks)
+	if (s->o.c.lost_disks || s->o.c.sick_disk)
 		note_doom(s);
 	check_leases(s);
 	if (s->o.c.one_restart)
@@ -423,7 +437,9 @@ void one_death_step(struct sim *s)
 		if (d->untouched[g] && c->online_t[g] > d->t)
 			sim_fail(s, "D1: group %" PRIu32 " is stopped on node %u, which lives", g,
 				 c->machine[g] + 1);
-		if (d->orphaned[g])
+		if (s->o.c.sick_disk)
+			system_disk_check(s, g);
+		else if (d->orphaned[g])
 			check_takeover(s, g);
 		if (s->t >= d->t + SETTLES_S * SIM_S)
 			check_forecast(s, g);

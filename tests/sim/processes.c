@@ -169,6 +169,11 @@ static bool is_start(const struct sim_task *task)
 
 static void execute(struct sim *s, struct sim_machine *m, struct sim_task *task)
 {
+	if (system_disk_stops(s, m, task)) {
+		if (task->exec == QD_EXEC_UNREADABLE)
+			end_call(m, task);
+		return;
+	}
 	task->state = SIM_TASK_RUNS;
 	scope_of_task(m, task)->start_count += is_start(task) ? 1 : 0;
 	agents_execute(s, m, task);
@@ -294,7 +299,7 @@ enum qd_exec qd_machine_exec_state(const struct qd_child *child)
 	const struct sim_task *task = find_task(child->link->host, child->pid);
 	if (task != NULL && task->state == SIM_TASK_BEFORE_EXEC)
 		return QD_EXEC_PENDING;
-	return task != NULL && task->lacks_program ? QD_EXEC_FAILED : QD_EXEC_DONE;
+	return task != NULL && task->exec != QD_EXEC_PENDING ? task->exec : QD_EXEC_DONE;
 }
 
 void qd_machine_release(struct qd_machine *machine, struct qd_child *child, struct qd_last_line *line)

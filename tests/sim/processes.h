@@ -77,7 +77,7 @@ struct sim_task {
 	uint32_t group, part;
 	bool shared; /* which of the scope's services it is about */
 	bool has_effect;
-	bool lacks_program;
+	enum qd_exec exec;
 	struct qd_call call;
 	uint64_t at;	       /* local; of its next step. SIM_NEVER: it hangs */
 	uint64_t sleeps_until; /* local; SIGKILL does not end it before */

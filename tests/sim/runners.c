@@ -75,6 +75,7 @@ static void obey(struct qd_machine *runner, const struct sim_order *order, struc
 		return;
 	case SIM_ORDER_LEASE:
 		qd_supervisor_lease(supervisor, order->lease.begin_stop, order->lease.stopped_by);
+		qd_supervisor_relief(supervisor, order->relief, now);
 		supervisor->epoch = order->epoch;
 		return;
 	case SIM_ORDER_GROUP:

@@ -25,6 +25,7 @@ struct sim_order {
 	uint32_t resource_id;
 	struct qd_group_order to_group;
 	struct qd_window lease;
+	struct qd_relief relief;
 	uint64_t epoch;
 	struct qd_definition *table; /* with one user */
 };

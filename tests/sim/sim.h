@@ -82,7 +82,7 @@ struct sim_request {
 	bool every_step;
 	bool one_shutdown,
 		one_restart; /* the same, and that node is shut down in order; only its quorumd ends */
-	bool lost_disks, bad_cable, kernel_paths;
+	bool lost_disks, sick_disk, bad_cable, kernel_paths;
 	bool odd_target; /* NVMe that does not count key changes, or keeps the reservation under its first key */
 	bool one_death; /* a calm cluster with groups, in which one node loses power */
 	bool permits;	/* two voters and a tiebreaker, with groups; faults in bursts */
@@ -452,6 +452,7 @@ void net_heal(struct sim *s);
 void net_replay(struct sim *s); /* one of the packets that somebody recorded comes again */
 
 /* --- store.c: what a node keeps on its own disk */
+void store_fail(struct sim *s, const struct sim_machine *m, uint64_t until_t, bool hangs);
 bool store_hangs(const struct sim *s, const struct sim_machine *m);
 void store_init(struct sim *s);
 void store_persist(struct sim *s, struct sim_machine *m, const struct qd_action *a,

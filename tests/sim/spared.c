@@ -100,7 +100,8 @@ static bool is_unhealthy(const struct sim *s, const struct sim_machine *m, uint3
 		if (m->supervisor.list[group].scopes[i].checks_hang)
 			return true;
 	return data_paths_were_lost(s, m, group) || links_were_lost(s, m, group) || memory_was_out(s, m) ||
-	       is_within(s, blame_outage_until_t(s, m, group), 1);
+	       is_within(s, blame_outage_until_t(s, m, group), 1) ||
+	       is_within(s, m->supervisor.system_disk.until_t, REASON_S);
 }
 
 /* An order waits for the slow stops of others. */

@@ -58,6 +58,13 @@ bool store_hangs(const struct sim *s, const struct sim_machine *m)
 	return st->stuck_until > s->t && !is_read_only(s, st);
 }
 
+void store_fail(struct sim *s, const struct sim_machine *m, uint64_t until_t, bool hangs)
+{
+	struct sim_store *st = &s->c.stores[m->index];
+	st->stuck_until = until_t > st->stuck_until ? until_t : st->stuck_until;
+	st->stuck_until -= is_read_only(s, st) == hangs ? SIM_MS : 0;
+}
+
 static void probe(struct sim *s, struct sim_machine *m, uint32_t count)
 {
 	const struct sim_store *st = &s->c.stores[m->index];

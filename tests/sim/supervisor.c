@@ -279,6 +279,7 @@ void supervisor_order(struct sim *s, struct sim_machine *m, const struct qd_acti
 		send(s, m,
 		     &(struct sim_order){.kind = SIM_ORDER_LEASE,
 					 .lease = {a->u.group.begin_stop, a->u.group.stopped_by},
+					 .relief = a->u.group.relief,
 					 .epoch = a->u.group.epoch});
 		return;
 	}

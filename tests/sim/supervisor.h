@@ -75,7 +75,7 @@ struct sim_blame {
 	uint64_t stalled_until; /* local, as the next two */
 	uint64_t no_forks_until;
 	uint64_t probe_at;
-	uint64_t outage_until_t; /* its system disk has failed: no program is executed */
+	uint64_t outage_until_t; /* all its programs are missing */
 	uint64_t hindered_t;	 /* a check was held up, or not forked */
 	uint32_t changes;	 /* of what can be checked */
 };
@@ -104,6 +104,12 @@ struct sim_memory {
 	bool is_of_cgroup; /* the machine itself has enough */
 };
 
+/* The last time that a machine could load no program. */
+struct sim_system_disk {
+	uint64_t until_t; /* 0: never */
+	bool hangs;
+};
+
 /* The groups of one machine. All but the end of it is cleared when that goes down. */
 struct sim_supervisor {
 	struct qd_machine *holder; /* of the instance lock, or of the answer that passes it on; NULL: none */
@@ -120,6 +126,7 @@ struct sim_supervisor {
 	struct sim_data_paths paths;
 	struct sim_link link;
 	struct sim_memory memory;
+	struct sim_system_disk system_disk;
 
 	/* the holder's lease */
 	uint64_t epoch;
@@ -438,6 +445,14 @@ void memory_check_turn(struct sim *s, const struct qd_machine *runner);
 void memory_check_failure(struct sim *s, const struct qd_instance *instance, uint32_t part);
 void memory_note_step(struct sim *s, struct sim_machine *leader);
 bool memory_was_out(const struct sim *s, const struct sim_machine *m);
+
+/* --- system_disk.c */
+bool system_disk_is_sick(const struct sim *s, const struct sim_machine *m);
+/* At its exec. True: that has failed, or the task waits. */
+bool system_disk_stops(struct sim *s, struct sim_machine *m, struct sim_task *task);
+/* `disturbed`: by group, those that may stop. */
+void system_disk_strike(struct sim *s, const struct sim_machine *victim, bool *disturbed);
+void system_disk_check(struct sim *s, uint32_t group);
 
 /* --- links.c: no carrier for the groups' addresses */
 bool links_lack(const struct sim *s, const struct sim_machine *m, uint32_t group);

@@ -341,7 +341,8 @@ static bool could_see_taken_disk(const struct sim *s, const struct sim_machine *
 	const struct qd_instance *instance = supervisor_instance(s, m, group);
 	return instance != NULL && instance->lifecycle.suspended && supervisor_awake_holder(m) != NULL &&
 	       m->halted_until + SIM_S <= s->t && !data_paths_are_silent(s, m, group) &&
-	       !blame_has_outage(s, m, group) && now >= blame->stalled_until && now >= blame->no_forks_until;
+	       !blame_has_outage(s, m, group) && !system_disk_is_sick(s, m) && now >= blame->stalled_until &&
+	       now >= blame->no_forks_until;
 }
 
 static void check_taken_disk(struct sim *s, struct sim_machine *m, uint32_t group)

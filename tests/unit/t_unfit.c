@@ -60,7 +60,7 @@ static void drain_is_bounded_without_a_store(void)
 		unit_case("the store %s", fails ? "fails" : "works");
 		begin_stuck();
 		groups.slots[1].is = QD_GROUP_IS_STOPPING;
-		groups.lease.store_fails = fails;
+		groups.lease.unwritable = fails ? qd_set_of(groups.node_id) : 0;
 		groups.lease.is_dispensable = false;
 		UNIT_OK(!resets_at(1000) && !resets_at(3 * TAKEOVER_MS));
 		groups.lease.is_dispensable = true;

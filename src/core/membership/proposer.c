@@ -89,6 +89,18 @@ static struct qd_votes newest_voters(const struct qd_cluster *c, uint64_t among)
 	return votes;
 }
 
+/* By its vote, a lossy node in `set` has taken the place of a sound one that has none. */
+static bool displaces(const struct qd_hearing *h, uint32_t self, const struct qd_candidate_order *order,
+		      uint64_t set)
+{
+	if ((set & order->lossy) == 0 || (h->usable & ~set & ~order->votes->nodes) == 0 ||
+	    !QD_RULE(LOSSY_DISPLACES_NOBODY))
+		return false;
+	struct qd_hearing sound = *h;
+	sound.usable &= ~order->lossy;
+	return qd_set_count(qd_candidate(&sound, self, order)) > qd_set_count(set & ~order->lossy);
+}
+
 void qd_regroup_candidate(struct qd_cluster_context *t)
 {
 	struct qd_cluster *c = t->c;
@@ -118,9 +130,14 @@ void qd_regroup_candidate(struct qd_cluster_context *t)
 		.together = members_heard(c, h.usable, epoch_led(c, h.usable)),
 		.lossy = lossy,
 	};
-	const uint64_t out = qd_unfit_left_out(c, lossy);
+	uint64_t out = qd_unfit_left_out(c, lossy);
 	h.usable &= ~out;
 	c->set = qd_candidate(&h, self, &order);
+	if (displaces(&h, self, &order, c->set)) {
+		out = lossy;
+		h.usable &= ~out;
+		c->set = qd_candidate(&h, self, &order);
+	}
 	if (out == 0 || 2 * qd_set_count(c->set & votes.nodes) > qd_set_count(votes.nodes))
 		return;
 	h.usable |= out; /* their votes are needed */

@@ -115,6 +115,7 @@ static void send_packets(struct qd_arb_context *t, const struct qd_link_sends *s
 		action->u.send.index = t->out->send_count++;
 		action->u.send.to = m->to;
 		action->u.send.links = sends->list[i].links;
+		action->u.send.copies = qd_links_copies(&t->node->links, m, action->u.send.links);
 		t->packet_count++;
 	}
 }
@@ -165,10 +166,13 @@ void qd_node_address(struct qd_node *n, struct qd_actions *out)
 		struct qd_action *a = &out->list[i];
 		if (a->kind != QD_ACTION_SEND || a->u.send.links != 0)
 			continue;
-		if (qd_links_address(&n->links, &out->sends[a->u.send.index]))
-			a->u.send.links = qd_links_to(&n->links, a->u.send.to);
-		else
+		struct qd_msg *m = &out->sends[a->u.send.index];
+		if (!qd_links_address(&n->links, m)) {
 			a->kind = QD_ACTION_NONE;
+			continue;
+		}
+		a->u.send.links = qd_links_to(&n->links, a->u.send.to);
+		a->u.send.copies = qd_links_copies(&n->links, m, a->u.send.links);
 	}
 }
 

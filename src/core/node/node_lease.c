@@ -13,12 +13,14 @@ void qd_node_lease_of_views(const struct qd_cluster *c, struct qd_mono now, bool
 	const uint64_t unfit =
 		active ? qd_unfit_flagged(c, v->members, QD_NEWS_UNFIT | QD_NEWS_JOIN_ONLY) : 0;
 	const uint64_t stuck = qd_unfit_flagged(c, unfit, QD_NEWS_STOP_STUCK);
+	const uint64_t disabled = qd_unfit_flagged(c, unfit, QD_NEWS_UNWRITABLE | QD_NEWS_NO_EXEC);
 	*out = (struct qd_node_lease){
 		.epoch = active ? v->epoch : 0,
 		.members = active ? v->members : 0,
 		.nodes = c->stored.header.votes.nodes,
 		.paused = c->stored.header.votes.paused,
 		.unfit = unfit,
+		.disabled = disabled,
 		.stuck = stuck | qd_unfit_flagged(c, unfit, QD_NEWS_JOIN_ONLY),
 		.doomed = qd_unfit_flagged(c, stuck, QD_NEWS_JOIN_ONLY),
 		.leader = active ? qd_view_leader(v) : 0,
@@ -32,8 +34,9 @@ void qd_node_lease_of_views(const struct qd_cluster *c, struct qd_mono now, bool
 		.awaits = qd_leader_owns_any(c, now) && qd_continuity_awaits(c, now),
 		.leaves = c->leaving,
 		.may_reset = c->condition.resets_when_stuck,
-		.is_dispensable = qd_set_has(stuck, c->config.node_id) && qd_unfit_is_dispensable(c),
-		.store_fails = c->condition.store == QD_STORE_UNWRITABLE,
+		.is_dispensable =
+			qd_set_has(stuck | disabled, c->config.node_id) && qd_unfit_is_dispensable(c),
+		.unwritable = qd_unfit_flagged(c, unfit, QD_NEWS_UNWRITABLE),
 		.free_at = qd_leader_owns_any(c, now) ? c->leader.free_at : QD_NEVER,
 	};
 }

@@ -161,6 +161,8 @@ static void put_node(struct line *l, uint64_t id)
 	const char *name = l->names != NULL && id <= QD_NODE_ID_MAX ? l->names->of[id] : NULL;
 	if (name != NULL && name[0] != '\0')
 		put_text(l, name);
+	else if (id == 0 && l->names != NULL)
+		put_text(l, "(none)");
 	else
 		put_number(l, id, 10, 1);
 }

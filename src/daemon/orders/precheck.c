@@ -79,7 +79,7 @@ static void on_all_agreed(void *context, struct qd_mono now)
 void qd_precheck_begin(struct qd_precheck *p, const uint8_t digest[QD_DIGEST_BYTES], const char *newer,
 		       uint64_t paused)
 {
-	const uint64_t others = qd_change_who_prechecks(p->config.node, newer[0] == '\0' ? paused : 0);
+	const uint64_t others = qd_change_who_prechecks(p->config.node, paused);
 	p->unheard = others & ~qd_rpc_heard(p->config.rpc);
 	(void)snprintf(p->newer, sizeof p->newer, "%s", newer);
 	qd_rpc_ask(&p->call, others & ~p->unheard, (struct qd_rpc_request){.kind = QD_RPC_PRECHECK}, digest);

@@ -39,8 +39,8 @@ bool qd_lifecycle_repeats(struct qd_resource *r, enum qd_resource_did did, struc
 {
 	const bool unanswered = did == QD_DID_BAD && fault.starved && QD_RULE(DISKS_EXCUSE);
 	const bool is_limited = r->repeats == REPEATS_MAX;
-	const bool repeats =
-		((fault.blameless || unanswered) && !is_limited) || (fault.lacking && QD_RULE(LACK_EXCUSES));
+	const bool repeats = ((fault.blameless || unanswered) && !is_limited) ||
+			     (fault.lacking && QD_RULE(LACK_EXCUSES)) || fault.unreadable;
 	r->repeats = !repeats ? 0 : is_limited ? REPEATS_MAX : r->repeats + 1;
 	if (repeats)
 		r->check_at = r->looks_alive_at = qd_mono_add(now, qd_span_ms(REPEAT_MS));

@@ -25,9 +25,11 @@ static void count_failure(struct qd_instance *instance, uint32_t i)
 	} else if (instance->report.reason == QD_REASON_EVICTED &&
 		   instance->lifecycle.resources[i].state == QD_RESOURCE_ONLINE) {
 		/* A start that waits has lost nothing. */
-		qd_failures_add(failures, qd_instance_resource_id(instance, i),
-				qd_instance_has_no_memory(instance) ? "its node " QD_NO_MEMORY
-								    : QD_DISKS_SILENT);
+		char text[QD_RUNNER_TEXT_MAX] = QD_DISKS_SILENT;
+		const char *ailment = qd_node_ailment(instance);
+		if (ailment != NULL)
+			(void)snprintf(text, sizeof text, "its node %s", ailment);
+		qd_failures_add(failures, qd_instance_resource_id(instance, i), text);
 	}
 }
 

@@ -155,7 +155,7 @@ enum qd_exec qd_machine_exec_state(const struct qd_child *child)
 	char byte = 0;
 	const ssize_t len = link->exec_fd >= 0 ? read(link->exec_fd, &byte, 1) : -1;
 	if (len >= 0) {
-		link->exec = len == 0 ? QD_EXEC_DONE : QD_EXEC_FAILED;
+		link->exec = len == 0 ? QD_EXEC_DONE : byte == EIO ? QD_EXEC_UNREADABLE : QD_EXEC_FAILED;
 		qd_close(&link->exec_fd);
 	}
 	return link->exec;

@@ -3,12 +3,16 @@
 
 #include "runner/machine/machine.h"
 #include "supervisor/agent.h"
+#include "supervisor/unreadable.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+
+#define NO_MEMORY "has run out of memory"
+#define UNREADABLE "cannot read programs from its disk"
 
 /* A sentence that grows; what does not fit is cut off. */
 struct sentence {
@@ -203,7 +207,11 @@ static void add_pending(struct sentence *s, const struct qd_instance *instance, 
 static const char *why_repeated(const struct qd_instance *instance, const struct qd_operation *op)
 {
 	if (qd_disk_access_is_troubled(instance->env->memory.access))
-		return QD_NO_MEMORY;
+		return NO_MEMORY;
+	if (op->fault.unreadable && !qd_disk_access_is_troubled(instance->disks.access))
+		return qd_unreadable_can_leave(instance) ? UNREADABLE
+							 : UNREADABLE
+			       "; if the service does not work, only the power switch helps";
 	if (instance->surroundings.lacking != 0 && !op->fault.blameless)
 		return "lacks a link or the bus";
 	if (qd_disk_access_is_troubled(instance->disks.access) || !op->fault.blameless)
@@ -226,6 +234,15 @@ static void add_repeated(struct sentence *s, const struct qd_instance *instance,
 		(void)strftime(text, sizeof text, "%T UTC", &parts);
 	add(s, "unknown since %s, and its check is repeated: node %s %s", text, instance->env->machine->node,
 	    why_repeated(instance, op));
+}
+
+const char *qd_node_ailment(const struct qd_instance *instance)
+{
+	if (qd_instance_has_no_memory(instance))
+		return NO_MEMORY;
+	if (instance->disks.access == QD_ACCESS_LOST) /* its programs may be on those */
+		return NULL;
+	return qd_unreadable_resource(instance) != QD_RESOURCE_ANY ? UNREADABLE : NULL;
 }
 
 /* What follows the name of resource `i`. */
@@ -270,14 +287,14 @@ static void add_reason(struct sentence *s, const struct qd_instance *instance, u
 		add(s, QD_DISKS_SILENT "; the group moves if another owner reads them");
 		return;
 	case QD_REASON_EVICTED:
-		if (qd_instance_has_no_memory(instance))
-			add(s, "node %s " QD_NO_MEMORY ": the group is evicted",
-			    instance->env->machine->node);
+		if (qd_node_ailment(instance) != NULL)
+			add(s, "node %s %s: the group is evicted", instance->env->machine->node,
+			    qd_node_ailment(instance));
 		else
 			add(s, QD_DISKS_SILENT ", and another owner reads them: the group is evicted");
 		return;
 	case QD_REASON_NO_MEMORY:
-		add(s, "node %s " QD_NO_MEMORY "; the group moves if another owner has some",
+		add(s, "node %s " NO_MEMORY "; the group moves if another owner has some",
 		    instance->env->machine->node);
 		return;
 	case QD_REASON_PENDING:
