@@ -231,7 +231,8 @@ static int on_poll(sd_event_source *source, uint64_t usec, void *context)
 	bool seen = lstat(p->options.socket, &now) == 0;
 	if ((!seen && errno == ENOENT) ||
 	    (seen && (now.st_ino != p->identity.st_ino || now.st_dev != p->identity.st_dev))) {
-		qd_api_log(LOG_NOTICE, "another quorum-api has taken the socket: this one exits");
+		qd_api_log(LOG_NOTICE, "%s: this quorum-api exits",
+			   seen ? "another one has taken the socket" : "its socket was removed");
 		return sd_event_exit(p->event, EXIT_SUCCESS);
 	}
 	if (sd_event_source_set_time_relative(source, REPLACED_POLL_US) < 0)
@@ -343,6 +344,9 @@ static int run(struct program *p, char *const *child)
 		become(&p->options);
 	} else {
 		find_user(p->options.user, &uid, &gid);
+		/* quorumd has no right to that once it runs. */
+		if (uid != 0 && lchown(p->options.control, uid, gid) != 0 && errno != ENOENT)
+			fatal(p->options.control, errno);
 		fd = make_socket(p, uid, gid);
 	}
 	if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0)

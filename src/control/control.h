@@ -118,6 +118,12 @@ struct qd_control_link {
 	uint64_t rtt_worst_ns;
 };
 
+/* In `views.news_flags` of a snapshot, beside the node's news. */
+enum qd_control_node_flag {
+	QD_CONTROL_NO_TIEBREAKER = 1 << 29, /* by its report, the disk or witness does not answer it */
+	QD_CONTROL_LOSSY_LINKS = 1 << 30,   /* between it and this node */
+};
+
 /* One network of this machine, by its number in the configuration. */
 struct qd_control_network {
 	bool used;
@@ -318,6 +324,8 @@ struct qd_control_calls {
  * copied. 0 or -QD_ERR_IO (errno says why), -QD_ERR_NOMEM. The caller frees with _close(). */
 int qd_control_server_open(const char *path, const char *user, const struct qd_control_calls *calls,
 			   struct qd_control_server **out);
+/* Listens again if its path is gone; the new socket belongs to this user. True: it was gone, and is back. */
+bool qd_control_server_repair(struct qd_control_server *s);
 void qd_control_server_close(struct qd_control_server *s);
 
 /* One descriptor to poll for reading; it is readable whenever _service() has something to do. */

@@ -9,9 +9,9 @@ enum { REPORT_VERSION = 3, CHECKS_HEAD_BYTES = 14, CHECK_BYTES = 20 };
 /* The tail begins with a mark that is no version, and its length. */
 enum {
 	TAIL_MARK = 0x5401,
-	OUTLOOK_HEAD_BYTES = 3,
+	OUTLOOK_BYTES = 4, /* without its forecasts */
 	FORECAST_BYTES = 7,
-	TAIL_BYTES_MAX = 2 + 4 + 1 + OUTLOOK_HEAD_BYTES + (2 + FORECAST_BYTES) * QD_GROUPS_MAX,
+	TAIL_BYTES_MAX = 2 + 4 + 1 + OUTLOOK_BYTES + (2 + FORECAST_BYTES) * QD_GROUPS_MAX,
 };
 /* Another form of a start record is another format of the file, too. */
 enum { STARTS_FORMAT = 1, CRC_BYTES = 4 };
@@ -439,7 +439,7 @@ static void write_tail(struct qd_fields *f, const struct qd_history *h, uint32_t
 {
 	const uint32_t forecasts = h->forecasts.leader == node ? h->forecasts.count : 0;
 	qd_write_le(&f->w, 2, TAIL_MARK);
-	qd_write_le(&f->w, 4, 1 + 2 * groups.count + OUTLOOK_HEAD_BYTES + FORECAST_BYTES * forecasts);
+	qd_write_le(&f->w, 4, 1 + 2 * groups.count + OUTLOOK_BYTES + FORECAST_BYTES * forecasts);
 	qd_write_le(&f->w, 1, h->trouble[node].code);
 	for (uint32_t i = 0; i < groups.count; i++)
 		qd_write_le(&f->w, 1, groups.list[i].reason_code);
@@ -453,6 +453,7 @@ static void write_tail(struct qd_fields *f, const struct qd_history *h, uint32_t
 		qd_write_le(&f->w, 1, one->to);
 		qd_write_le(&f->w, 1, one->why);
 	}
+	qd_write_le(&f->w, 1, h->lacks_tiebreaker[node]);
 }
 
 /* The end of the tail. What is cut short, or has a value of a later release, counts as not known. */
@@ -461,10 +462,10 @@ static void read_outlook(struct qd_history *to, uint32_t node, const uint8_t *da
 	struct qd_fields f = qd_fields_reading(data, len_bytes);
 	const uint64_t guard = qd_read_le(&f.r, 1), count = qd_read_le(&f.r, 2);
 	to->hang_guards[node] = guard < QD_HANG_GUARD_COUNT ? (uint8_t)guard : QD_HANG_GUARD_UNKNOWN;
-	if (count == 0 && to->forecasts.leader != node)
-		return;
-	to->forecasts.leader = node;
-	to->forecasts.count = 0;
+	if (count != 0 || to->forecasts.leader == node) {
+		to->forecasts.leader = node;
+		to->forecasts.count = 0;
+	}
 	for (uint32_t i = 0; i < count && i < QD_GROUPS_MAX; i++) {
 		struct qd_forecast one = {.group = (uint32_t)qd_read_le(&f.r, 4)};
 		one.from = (uint8_t)qd_read_le(&f.r, 1);
@@ -473,6 +474,7 @@ static void read_outlook(struct qd_history *to, uint32_t node, const uint8_t *da
 		if (!f.r.failed && one.to <= QD_NODE_ID_MAX && one.why < QD_WHY_COUNT)
 			to->forecasts.list[to->forecasts.count++] = one;
 	}
+	to->lacks_tiebreaker[node] = qd_read_le(&f.r, 1) == 1;
 }
 
 static bool is_at_tail(const struct qd_fields *f)

@@ -73,6 +73,7 @@ struct qd_history {
 	uint64_t displaced; /* nodes whose word on a group was replaced by that of another node */
 	struct qd_trouble trouble[QD_NODES_MAX + 1]; /* by node */
 	uint8_t hang_guards[QD_NODES_MAX + 1];	     /* enum qd_hang_guard, by node */
+	bool lacks_tiebreaker[QD_NODES_MAX + 1];     /* the disk or witness does not answer that node */
 	struct qd_forecasts forecasts;
 	const struct qd_table *table;			      /* borrowed; NULL: none yet */
 	uint64_t config;				      /* of the table */

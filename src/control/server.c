@@ -364,6 +364,22 @@ static int bind_socket(int fd, const char *path, const char *user)
 	return 0;
 }
 
+/* False: errno. */
+static bool listen_anew(struct qd_control_server *s, const char *user)
+{
+	struct epoll_event event = {.events = EPOLLIN, .data.u32 = LISTENER};
+	if (s->listen_fd >= 0)
+		(void)close(s->listen_fd); /* nothing to lose */
+	s->listen_fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	return s->listen_fd >= 0 && bind_socket(s->listen_fd, s->path, user) == 0 &&
+	       epoll_ctl(s->epoll_fd, EPOLL_CTL_ADD, s->listen_fd, &event) == 0;
+}
+
+bool qd_control_server_repair(struct qd_control_server *s)
+{
+	return access(s->path, F_OK) != 0 && errno == ENOENT && listen_anew(s, "");
+}
+
 int qd_control_server_open(const char *path, const char *user, const struct qd_control_calls *calls,
 			   struct qd_control_server **out)
 {
@@ -380,10 +396,8 @@ int qd_control_server_open(const char *path, const char *user, const struct qd_c
 	for (size_t i = 0; i < QD_CONTROL_CLIENTS_MAX; i++)
 		s->clients[i].fd = -1;
 	s->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
-	s->listen_fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-	struct epoll_event event = {.events = EPOLLIN, .data.u32 = LISTENER};
-	if (s->epoll_fd < 0 || s->listen_fd < 0 || bind_socket(s->listen_fd, path, user) != 0 ||
-	    epoll_ctl(s->epoll_fd, EPOLL_CTL_ADD, s->listen_fd, &event) != 0) {
+	s->listen_fd = -1;
+	if (s->epoll_fd < 0 || !listen_anew(s, user)) {
 		int problem = errno;
 		s->path[0] = '\0';
 		qd_control_server_close(s);

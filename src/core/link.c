@@ -178,8 +178,8 @@ static void begin(struct qd_links *l, uint32_t id, uint32_t k, struct qd_mono no
 		const uint64_t spread_ns = qd_rand_below(&l->rand, (uint64_t)(delay.ns - least_ns));
 		next = qd_mono_add(now, (struct qd_span){least_ns + (int64_t)spread_ns});
 	} else if (!link->complete) {
-		/* The other end does not see that its last packet is lost, and so sends no copies. It has answered. */
-		if (is_pair(l) && link->up && link->answers != 0)
+		/* The other end has answered. It does not see that its last packet is lost, and so sends no copies. */
+		if (is_pair(l) && link->up && link->answers != 0 && link->history != UINT32_MAX)
 			link->missed = 0;
 		miss(l, id, k);
 	}

@@ -254,6 +254,7 @@
 	X(GROUP_ECHO, "G.2", "offline counts from a member that has not accepted its decision")              \
 	X(GROUP_NAMED_CLAIMS, "G.2", "a probe in maintenance hides the owner from a new leader")             \
 	X(GROUP_UNPLANNED, "G.2", "an old plan is shown for a group that the leader does not know")          \
+	X(GROUP_PLAN_VOID, "G.2", "a plan from before a break is shown")                                     \
 	X(GROUP_OVERTAKEN, "G.2", "a late report from before a decision stops the group")                    \
 	X(GROUP_OUTSIDE, "G.3", "a group starts while a node outside of the view may still run it")          \
 	X(MAINTENANCE_AGREED, "G.7", "maintenance takes effect before its configuration is agreed")          \
@@ -370,6 +371,7 @@
 	X(GROUP_APART, "G.9", "a group starts where an `apart` group still runs")                            \
 	X(GROUP_AFTER, "G.10", "a group starts while one that it runs after is not online")                  \
 	X(GROUP_AFTER_SILENT, "G.10", "a group starts after one whose node has long been silent")            \
+	X(GROUP_RESTARTED_SILENT, "G.10", "the last report of a member counts after its reboot")             \
 	X(GROUP_AFTER_FARM, "G.10", "a group starts before the farm's instance on its node is online")       \
 	X(GROUP_FARM_USED, "G.10", "an instance starts while a dependent group runs on its node")            \
 	X(GROUP_USED, "G.10", "a group starts while a dependent group still runs")                           \
@@ -391,6 +393,8 @@
 	X(RESET_STUCK, "G.26", "a stuck stop is waited for although the machine has a watchdog")             \
 	X(RESET_DRAINED, "G.26", "a machine is reset for a stuck stop while other groups work there")        \
 	X(RESET_BOUNDED, "G.26", "a reset waits for stops that hang on the system disk")                     \
+	X(RESET_WITH_BASE, "G.26", "a reset waits for a group that waits for the stuck one")                 \
+	X(RESET_CALLED_OFF, "G.26", "a node stays drained for a reset that a group prevents")                \
 	X(RESET_SPARES_WORK, "G.26", "a machine is drained for its reset although a group cannot leave it")  \
 	X(RESET_ALONE, "G.26", "a machine is reset although another one has the same symptom")               \
 	X(RESET_HEARS_ALL, "G.26", "a node is reset although one outside its view has the same symptom")     \

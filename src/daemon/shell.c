@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 #include <systemd/sd-daemon.h>
 
 enum {
@@ -125,6 +126,28 @@ static void stamp(struct qd_shell *s)
 		s->paths); /* before the core's step: a node that has been preempted does not know it yet */
 }
 
+/* False: errno. */
+static bool make_run_dir(const struct qd_shell *s)
+{
+	if (mkdir(s->conf.run_dir, 0755) != 0 && errno != EEXIST)
+		return false;
+	(void)chmod(s->conf.run_dir, 0755); /* whatever the umask: quorum-api and its clients pass through */
+	return true;
+}
+
+/* Without its socket, a load balancer takes this node's services for dead. */
+static void repair_run_dir(struct qd_shell *s)
+{
+	enum { INTERVAL_MS = 2000 };
+	if (!qd_mono_reached(s->now, s->repair_at))
+		return;
+	s->repair_at = qd_mono_add(s->now, qd_span_ms(INTERVAL_MS));
+	if ((access(s->conf.run_dir, F_OK) != 0 && !make_run_dir(s)) || !qd_control_server_repair(s->control))
+		return;
+	qd_shell_log(QD_LEVEL_WARNING, "%s was removed, and is made again", s->conf.control_socket);
+	(void)unlink(s->conf.api_socket); /* quorum-api restarts, and gives the socket to its user */
+}
+
 static void serve(struct qd_shell *s)
 {
 	bool stepped = false;
@@ -140,6 +163,7 @@ static void serve(struct qd_shell *s)
 	}
 	qd_shell_reload(s);
 	qd_shell_watchdog_tick(s);
+	repair_run_dir(s);
 	for (int i = 0; i < EVENTS_PER_STEP && !s->off; i++) {
 		struct qd_event ev = {0};
 		if (!next_event(s, &ev)) {
@@ -370,11 +394,10 @@ static int open_node_or_wait(struct qd_shell *s)
 static int open_all(struct qd_shell *s, const struct qd_shell_options *options)
 {
 	char exposed[QD_CONTROL_WHY_MAX];
-	if (mkdir(s->conf.run_dir, 0755) != 0 && errno != EEXIST) {
+	if (!make_run_dir(s)) {
 		qd_shell_log(QD_LEVEL_ERROR, "%s: %s", s->conf.run_dir, strerrordesc_np(errno));
 		return -QD_ERR_IO;
 	}
-	(void)chmod(s->conf.run_dir, 0755); /* whatever the umask: quorum-api and its clients pass through */
 	int rc = open_runner(s, options->runner_program);
 	if (rc == 0 && qd_loop_open(&s->loop) != 0)
 		rc = -QD_ERR_NOMEM;

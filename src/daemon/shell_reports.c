@@ -38,6 +38,7 @@ struct qd_shell_reports {
 static void forget_standby(const struct qd_shell *s, uint32_t id)
 {
 	qd_shell_standby_forget(s, id);
+	qd_shell_groups_history(s->groups)->lacks_tiebreaker[id] = false;
 	memset(s->reports->digests[id], 0, QD_DIGEST_BYTES);
 }
 

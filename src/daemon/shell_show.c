@@ -97,6 +97,30 @@ void qd_shell_show_exposed(struct qd_shell *s, const char *why)
 		qd_shell_log(QD_LEVEL_WARNING, "state_dir: %s", why);
 }
 
+static bool lacks_tiebreaker(const struct qd_control_snapshot *c)
+{
+	const uint32_t tiebreaker = qd_votes_tiebreaker(&c->views.header.votes);
+	if (tiebreaker != QD_TIEBREAKER_DISK)
+		return tiebreaker != 0 && !c->witness.reachable;
+	for (uint32_t i = 0; i < c->arbiter.path_count; i++)
+		if (c->arbiter.paths[i].state == QD_PATH_READY)
+			return false;
+	return true;
+}
+
+static void show_node_flags(const struct qd_shell *s, struct qd_control_snapshot *c)
+{
+	bool *lacks = qd_shell_groups_history(s->groups)->lacks_tiebreaker;
+	const uint64_t heard = c->views.hears;
+	lacks[c->node_id] = lacks_tiebreaker(c);
+	for (uint32_t id = qd_set_next(heard, 0); id != 0; id = qd_set_next(heard, id)) {
+		c->views.news_flags[id - 1] |=
+			lacks[id] && (c->has_groups || id == c->node_id) ? QD_CONTROL_NO_TIEBREAKER : 0u;
+		c->views.news_flags[id - 1] |=
+			qd_set_has(s->node.links.losses.lossy, id) ? QD_CONTROL_LOSSY_LINKS : 0u;
+	}
+}
+
 void qd_shell_show(struct qd_shell *s)
 {
 	struct qd_control_snapshot *c = &s->show->snapshot;
@@ -104,6 +128,8 @@ void qd_shell_show(struct qd_shell *s)
 	if (s->net != NULL) {
 		show_networks(s, c);
 		show_store(s, c);
+		if (s->groups != NULL)
+			show_node_flags(s, c);
 		for (uint32_t id = 1; id <= QD_NODES_MAX; id++)
 			(void)snprintf(c->versions[id - 1], sizeof c->versions[0], "%s",
 				       qd_versions_of(s->versions, id));

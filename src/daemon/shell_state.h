@@ -55,6 +55,7 @@ struct qd_shell {
 	struct qd_stamper stamper;
 	struct qd_control_server *control;
 	struct qd_io control_io;
+	struct qd_mono repair_at; /* the control socket is looked for again */
 	struct qd_validator *validator;
 	struct qd_audit_sync *audit;
 	struct qd_shell_watchdog *watchdog;

@@ -36,7 +36,10 @@ enum qd_group_why qd_groups_shown_why(const struct qd_groups *g, const struct qd
 			      QD_RULE(MAINTENANCE_CURRENT);
 	/* The leader has another table, newer or older, without it, and so says nothing of it. */
 	const bool is_dropped = s->shown_config != g->shown_config && QD_RULE(GROUP_UNPLANNED);
-	if (s->shown.group == 0 || outdated || is_dropped)
+	/* A leader without a runner sends no plan. */
+	const bool is_void = g->lease.leader != 0 && g->shown_breaks != g->lease.breaks &&
+			     s->shown.why != QD_WHY_MAINTENANCE && QD_RULE(GROUP_PLAN_VOID);
+	if (s->shown.group == 0 || outdated || is_dropped || is_void)
 		return QD_WHY_UNREPORTED;
 	return s->shown.why < QD_WHY_COUNT ? (enum qd_group_why)s->shown.why : QD_WHY_NONE;
 }

@@ -200,12 +200,13 @@ struct qd_group_slot {
 	bool is_stray;		    /* what may run of it has come without an order, and so under no lease */
 	bool yields;		    /* the runner reports that it has attempts left for a failed group */
 	bool cannot_execute;	    /* the runner reports that of a program that it needs */
-	bool was_stuck_elsewhere;   /* and has not been online for QD_STABLE_MS since */
-	bool to_evict;		    /* by the leader's last plan */
-	bool evicted;		    /* the runner was ordered to evict it, and has not finished */
-	uint64_t breaks;	    /* of the lease, when the decision was accepted */
-	struct qd_mono halted_at;   /* when its stop began, until it is harmless; else 0 */
-	struct qd_span stop_took;   /* how long that took the last time; for reports */
+	uint64_t kept_epoch;	  /* in that view it has stayed here during a drain for a reset; 0: in none */
+	bool was_stuck_elsewhere; /* and has not been online for QD_STABLE_MS since */
+	bool to_evict;		  /* by the leader's last plan */
+	bool evicted;		  /* the runner was ordered to evict it, and has not finished */
+	uint64_t breaks;	  /* of the lease, when the decision was accepted */
+	struct qd_mono halted_at; /* when its stop began, until it is harmless; else 0 */
+	struct qd_span stop_took; /* how long that took the last time; for reports */
 	enum qd_adoption adoption;
 	bool offered; /* an earlier quorumd has started it; for the log, which clears it */
 	struct qd_mono banned_until;
@@ -262,9 +263,9 @@ struct qd_groups {
 	struct qd_mono round_at;
 	uint32_t symptoms; /* for qd_node_has_symptoms() */
 	enum qd_reset_bar reset_bar;
-	struct qd_mono reset_at; /* from then on, if nothing bars it; 0: no stop is stuck */
-	struct qd_mono
-		drained_by; /* a node whose store fails waits no longer for stops; 0: it is not drained */
+	struct qd_mono reset_at;   /* from then on, if nothing bars it; 0: no stop is stuck */
+	struct qd_mono drained_by; /* the drain for that has had its time; 0: there is none */
+	uint64_t shown_breaks;	   /* of the lease, at the last plan */
 	/* Ids of groups that are stopping here under a definition from before this start, which only the runner has. */
 	uint32_t leftover_count;
 	uint32_t leftovers[QD_GROUPS_MAX];

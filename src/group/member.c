@@ -334,6 +334,7 @@ void qd_group_member_plan(struct qd_groups_context *context, const struct qd_msg
 	if (message->from != groups->lease.leader || plan->epoch != groups->lease.epoch)
 		return;
 	groups->planned = groups->shown_config = plan->config;
+	groups->shown_breaks = groups->lease.breaks;
 	struct qd_msg *answer = qd_groups_send(context, QD_MSG_REPORT, message->from);
 	for (uint32_t i = 0; i < plan->count && i < QD_GROUP_MSGS_MAX; i++) {
 		const struct qd_group_msg *entry = &plan->list[i];

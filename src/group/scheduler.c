@@ -537,6 +537,7 @@ void qd_scheduler_place(struct qd_groups_context *context, struct qd_group_slot 
 	slot->shown = entry;
 	slot->current = true;
 	slot->shown_config = context->g->shown_config = groups->config;
+	context->g->shown_breaks = groups->lease.breaks;
 	slot->to_evict = qd_evict_is_decided(&slot->plan, groups->node_id);
 	qd_group_member_take(context, slot, &entry, groups->config);
 }

@@ -33,11 +33,13 @@ static enum qd_reset_bar find_bar(const struct qd_groups *g,
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *s = &g->slots[i];
 		const bool could_go = s->known && s->wanted && others_for(g, s) != 0;
+		const bool is_kept = s->kept_epoch != 0 && s->kept_epoch == g->lease.epoch;
 		if (s->maintenance == g->node_id && QD_RULE(RESET_SPARES_WORK))
 			return QD_RESET_BAR_RESIDENT;
 		helps = helps || (needs_reset(s) && could_go && s->maintenance == 0);
 		repeats = repeats || (needs_reset(s) && s->was_stuck_elsewhere);
-		has_resident = has_resident || (is_at_work(s) && s->wanted && s->farm == 0 && !could_go);
+		has_resident = has_resident ||
+			       (is_at_work(s) && s->wanted && ((s->farm == 0 && !could_go) || is_kept));
 	}
 	if (!helps || g->stale)
 		return QD_RESET_BAR_USELESS;
@@ -60,14 +62,40 @@ static void note_stuck_elsewhere(const struct qd_groups *g, struct qd_group_slot
 		s->was_stuck_elsewhere = false;
 }
 
+/* Some group is on its way down, here or elsewhere. */
+static bool has_stop(const struct qd_groups *g)
+{
+	for (uint32_t i = 0; i < g->count; i++)
+		if (g->slots[i].shown.why == QD_WHY_MOVES && g->slots[i].shown.is != QD_GROUP_IS_STUCK)
+			return true;
+	return false;
+}
+
+/* The drain has had its time, and goes no further. */
+static bool drain_rests(const struct qd_groups *g, struct qd_mono now)
+{
+	return qd_mono_reached(now, g->drained_by) && !has_stop(g);
+}
+
+/* Their relations leave them no other node. */
+static void note_kept(struct qd_groups *g)
+{
+	for (uint32_t i = 0; i < g->count && QD_RULE(RESET_CALLED_OFF); i++)
+		if (g->slots[i].mine && g->slots[i].is == QD_GROUP_IS_ONLINE &&
+		    g->slots[i].shown.why == QD_WHY_NONE && g->slots[i].farm == 0)
+			g->slots[i].kept_epoch = g->lease.epoch;
+}
+
 /* Where the system disk fails, any stop may hang on a page of its program, for all of its stop_timeout. */
 static bool awaits_drain(const struct qd_groups *g, struct qd_mono now)
 {
 	if (qd_set_has(g->lease.unwritable, g->node_id) && qd_mono_reached(now, g->drained_by) &&
 	    QD_RULE(RESET_BOUNDED))
 		return false;
+	/* A group that the stuck one runs after would wait for ever. */
+	const bool skips_bases = drain_rests(g, now) && QD_RULE(RESET_WITH_BASE);
 	for (uint32_t i = 0; i < g->count; i++)
-		if (is_at_work(&g->slots[i]))
+		if (is_at_work(&g->slots[i]) && !(skips_bases && g->slots[i].shown.why == QD_WHY_USED))
 			return QD_RULE(RESET_DRAINED);
 	return false;
 }
@@ -89,10 +117,13 @@ void qd_group_unfit_tick(struct qd_groups_context *context)
 	for (uint32_t i = 0; i < g->count; i++) {
 		struct qd_group_slot *s = &g->slots[i];
 		note_stuck_elsewhere(g, s, context->now);
+		s->kept_epoch = g->reset_at.ns != 0 ? s->kept_epoch : 0;
 		g->symptoms |= s->cannot_execute ? QD_NEWS_NO_EXEC : 0u;
 		g->symptoms |= s->is == QD_GROUP_IS_STUCK ? QD_NEWS_STOP_STUCK : 0u;
 		blocks = blocks || is_blocked(s);
 	}
+	if (g->drained_by.ns != 0 && drain_rests(g, context->now))
+		note_kept(g);
 	g->reset_bar = blocks ? find_bar(g, is_blocked) : QD_RESET_BAR_USELESS;
 	if (!blocks)
 		g->reset_at = QD_MONO_ZERO;

@@ -12,7 +12,7 @@ import sys
 import tempfile
 import time
 
-VERSION = 18
+VERSION = 19
 CONFIG, START, STOP, LEASE, QUIT = range(1, 6)
 WATCHDOG = 11
 STARTED, START_FAILED, STOPPED, STOP_FAILED, MONITOR_FAILED = range(5)
@@ -76,6 +76,7 @@ class Runner:
             socket.send_fds(self.sock, [packet], [f.fileno()])
 
     def order(self, kind, epoch=0, turn=0, begin=NEVER, by=NEVER, body=b''):
+        body += struct.pack('<QI', 0, 0) if kind == LEASE else b''
         self.sock.send(struct.pack('<HIQQQQ', VERSION, kind, epoch, turn, begin, by) + body)
 
     def lease(self, begin, by):

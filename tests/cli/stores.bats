@@ -93,6 +93,17 @@ all_run() { [ "$(ctl "$1" group list --json | gojq '[.[] | select(.state == "onl
   ctl "$N" group stop spare
 }
 
+@test "a node with a read-only store is promised no group, and cannot refuse its drain" {
+  three
+  read_only +i "$M"
+  all_see "$M" unwritable
+  refuses() { ctl "$N" why | grep -E "Node ${NAMES[M]} could not take over .*: its state store cannot be written"; }
+  tgt_wait 30 refuses
+  ctl "$N" node pause "${NAMES[M]}" --drain
+  tgt_wait 30 all_run "$N"
+  [ "$(ctl "$N" group list --json | gojq --arg node "${NAMES[M]}" '[.[] | select(.node == $node)] | length')" = 0 ]
+}
+
 @test "full disks refuse a change by name, and a failover needs no room" {
   three
   before=$(running)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A node whose only link loses packets, or that drops out again and again; and the status's forecast, proved by deaths."""
+"""Nodes that are half dead; and the status's forecast, proved by deaths."""
 
 import json
 import os
@@ -12,7 +12,7 @@ from many import NAMES, Plan, binding
 from network_cases import ALL, FULL, quiet
 from rig import HERE, Unexpected, wait_for
 
-LOSS_S = 300
+LOSS_S = 300 if FULL else 20
 STILL_MS = 1000
 STEPS_A_DEATH = 4
 FALLS = 6  # it is unfit for 40 s then
@@ -49,7 +49,7 @@ def bad_cable(percent, on_leader):
         wait_for(lambda: living(rig) == {name: name for name in names}, rig.limit(), 'a group on each node')
         leader = rig.settle()
         sick = leader.name if on_leader else next(name for name in reversed(names) if name != leader.name)
-        rig.networks.switch.nft(*('add rule bridge faults forward %s "%s.lan0" meta protocol ip numgen random mod 100 < %d drop'
+        rig.networks.switch.nft(*('add rule bridge faults forward %s "%s.*" meta protocol ip numgen random mod 100 < %d drop'
                                   % (way, sick, percent) for way in ('iifname', 'oifname')))
         since = rig.fault('%s loses %d %% of its packets' % (sick, percent))
         quiet(rig, since, LOSS_S * 1000, lambda: True)
@@ -58,17 +58,20 @@ def bad_cable(percent, on_leader):
             times = [since, *(line.at for line in lines if line.group == name and line.node == name), end]
             longest = max(longest, *(b - a for a, b in zip(times, times[1:])))
             need(longest < STILL_MS, 'the service of %s has stood still for %.0f ms' % (name, longest))
+        if len(names) == 2 and percent == 50:
+            wait_for(lambda: 'on network 0 has lost' in leader.ctl('status')[1], rig.limit(), 'the link to be named')
         note('longest gap %.0f ms' % longest)
     return run
 
 
 def add_cable_cases():
     """With the default times."""
-    for nodes in (3, 5):
+    for nodes in (2, 3, 5) if FULL else (2,):
         own = {NAMES[i]: {'preferred_owners': [NAMES[i]]} for i in range(1, nodes + 1)}
-        plan = Plan(nodes, family=4, renew_ms=3000, delay_ms=650, groups=lambda folder, groups=own: ticking(folder, groups))
-        for percent in (10, 30, 50):
-            for on_leader in (True, False):
+        plan = Plan(nodes, 'node_and_witness' if nodes == 2 else 'node_majority', family=4, renew_ms=3000, delay_ms=650,
+                    groups=lambda folder, groups=own: ticking(folder, groups))
+        for percent in (10, 30, 50) if FULL else (50,):
+            for on_leader in (True, False) if FULL else (True,):
                 ALL.append(GroupCase('a bad cable of %s loses %d %%: no service of another node stands still [%s]' % (
                     'the leader' if on_leader else 'a member', percent, plan), plan, bad_cable(percent, on_leader)))
 
@@ -95,6 +98,46 @@ def resume_ends_flapping(rig, _):
 
 ALL.append(GroupCase('a node that has dropped out too often is unfit until it is resumed',
                      Plan(3, groups=lambda folder: ticking(folder, {'home': {'owners': ['alpha']}})), resume_ends_flapping))
+
+
+# ------------------------------------------------ no witness, no socket
+
+def standby_without_witness(rig, _):
+    def all_say(words):
+        return all(words in node.ctl('why', 'home')[1] for node in rig.nodes.values())
+    begin(rig)
+    owner = rig.settle()
+    standby, = (node for node in rig.nodes.values() if node is not owner)
+    wait_for(lambda: living(rig), rig.limit(), 'the group')
+    owner.ctl('group', 'move', 'home', owner.name)  # refused if it is there
+    wait_for(lambda: all_say('goes to ' + standby.name), rig.limit(), 'a node to go to')
+    rig.isolate(standby.number, lans=False, far=True)
+    wait_for(lambda: all_say('no node to go to: the witness does not answer node ' + standby.name), rig.limit(), 'none')
+    status, said = owner.ctl('status')
+    need(status == 1 and 'could take over' not in said and 'survives' not in owner.ctl('why')[1], said)
+    rig.mend_all()
+    wait_for(lambda: all_say('goes to ' + standby.name), rig.limit(), 'that node again')
+
+
+ALL.append(GroupCase('no failover is promised to a standby that does not reach the witness',
+                     Plan(2, 'node_and_witness', groups=lambda folder: ticking(folder, {'home': {}})), standby_without_witness))
+
+
+def run_dir_is_repaired(rig, _):
+    begin(rig)
+    alpha = rig.nodes[1]
+    wait_for(lambda: living(rig) == {'home': 'alpha'}, rig.limit(), 'the group')
+    for number, gone in enumerate(('run/control.sock', 'run')):
+        at = rig.now()
+        os.rename(os.path.join(alpha.folder, gone), '%s/gone%d' % (alpha.folder, number))
+        alpha.wait_line('was removed, and is made again', rig.limit(), at)
+        wait_for(lambda: 'online on alpha' in alpha.ctl('status')[1], rig.limit(), 'its status')
+    status, said = alpha.ctl('group', 'restart', 'home')
+    need(status == 0, said)
+
+
+ALL.append(GroupCase('a node makes its socket and its run_dir again',
+                     Plan(3, groups=lambda folder: ticking(folder, {'home': {'owners': ['alpha']}})), run_dir_is_repaired))
 
 
 # ------------------------------------------------ no memory
@@ -292,5 +335,4 @@ def add_forecast_cases():
 
 
 add_forecast_cases()
-if FULL:
-    add_cable_cases()
+add_cable_cases()

@@ -466,11 +466,21 @@ static bool cannot_run(const struct sim *s, const struct sim_machine *leads, uin
 	return false;
 }
 
+/* It runs after a farm whose own base is down, and is held up by `other`. */
+static bool farm_is_held_by(const struct sim *s, uint32_t group, uint32_t other)
+{
+	for (uint32_t base = 0; base < related_now(s) && depends_on_instance(s, group, 0); base++)
+		if (is_after(s, 0, base) && s->c.groups.online_t[base] == SIM_NEVER &&
+		    is_bound_to(s, base, other))
+			return true;
+	return false;
+}
+
 /* SIM_EXCUSE_COUNT: it has none. A group that was given up is tried again when the node's time for that is over. */
 static enum sim_excuse excuse_of(const struct sim *s, uint32_t group, uint64_t bound_ns)
 {
 	for (uint32_t i = 0; i < s->c.groups.count; i++) {
-		if (is_bound_to(s, group, i) && is_stuck(s, i))
+		if (is_stuck(s, i) && (is_bound_to(s, group, i) || farm_is_held_by(s, group, i)))
 			return SIM_EXCUSE_STUCK;
 		if (is_bound_to(s, group, i) &&
 		    s->c.groups.failed_t[i] + (SIM_FAILED_MAX_S + 10) * SIM_S > s->o.heal_ns)

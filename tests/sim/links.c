@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The network of the groups' addresses, which is not that of the cluster: a cable is pulled, or its switch restarts. */
 #include "sim/sim.h"
+#include "supervisor/unreadable.h"
 
 #include <inttypes.h>
 
@@ -97,7 +98,8 @@ void links_check_report(struct sim *s, struct sim_machine *m, const struct qd_in
 	const uint32_t group = instance->group->line;
 	const struct qd_runner_group *report = &instance->report;
 	if (report->fitness == QD_ACCESS_LOST && report->access != QD_ACCESS_LOST &&
-	    !qd_instance_has_no_memory(instance) && !uses_link(s, instance))
+	    !qd_instance_has_no_memory(instance) && qd_unreadable_resource(instance) == QD_RESOURCE_ANY &&
+	    !uses_link(s, instance))
 		sim_fail(s, "G32: machine %u lacks a link for group %" PRIu32 ", which has no address up",
 			 m->index, group);
 	uint32_t *told_in = &m->supervisor.list[group].link_told_in;

@@ -16,8 +16,8 @@ static void check_drained(struct sim *s, struct sim_machine *m)
 {
 	for (uint32_t group = 0; group < s->c.groups.count; group++) {
 		const struct qd_group_slot *slot = qd_groups_find(&m->groups, s->c.groups.ids[group]);
-		if (slot != NULL && slot->is != QD_GROUP_IS_STUCK && m->supervisor.list[group].is_whole &&
-		    status_serves(s, m, group))
+		if (slot != NULL && slot->is != QD_GROUP_IS_STUCK && slot->shown.why != QD_WHY_USED &&
+		    m->supervisor.list[group].is_whole && status_serves(s, m, group))
 			sim_fail(s, "G31: node %u resets its machine, on which group %" PRIu32 " serves",
 				 m->node_id, group);
 	}

@@ -490,8 +490,12 @@ static void says_where_a_group_goes(void)
 	web->next = 1;
 	expect_failover("If beta fails, group web goes to alpha.");
 	snapshot->views.news_flags[2] = QD_NEWS_UNWRITABLE;
-	expect_failover("If beta fails, group web has no node to go to: the other nodes have no quorum "
-			"without that one.");
+	expect_failover("If beta fails, group web has no node to go to: the state store of node gamma cannot "
+			"be written.");
+	snapshot->views.news_flags[2] = 0;
+	snapshot->views.hears &= ~qd_set_of(1);
+	snapshot->node_id = 2;
+	expect_failover("If beta fails, group web has no node to go to: this node does not hear node alpha.");
 	*web = (struct qd_control_group_codes){.why_none = QD_WHY_NOBODY,
 					       .hang_guard = QD_HANG_GUARD_NOTHING};
 	snapshot->views.header.votes.paused = qd_set_of(1);

@@ -76,7 +76,7 @@ static const struct why_case CASES[] = {
 	 .tiebreaker_out = true,
 	 .sentences = {"Quorate: this node alone has 1 of 1 votes; 1 is needed.", LEADS,
 		       "The witness has no vote at present: without it the number of votes is odd, so that "
-		       "no two halves can tie, or it could not be reached when the votes were adjusted.",
+		       "no two halves can tie.",
 		       "Node beta is not heard.",
 		       "Node beta has no vote at present: the votes follow the membership (dynamic votes), "
 		       "and come back with it.",
@@ -92,8 +92,7 @@ static const struct why_case CASES[] = {
 		  "Node gamma is not heard.",
 		  "Node gamma has no vote at present: the votes follow the membership (dynamic votes), and "
 		  "come back with it.",
-		  "Node beta is here without a vote at present: an even number of votes could tie, or the "
-		  "votes have not followed yet.",
+		  "Node beta is here without a vote at present: an even number of votes could tie.",
 		  "The quorum is lost when node alpha fails."}},
 	{.about = "alone of three",
 	 .nodes = 3,
@@ -277,8 +276,7 @@ static const struct why_case CASES[] = {
 	 .out = 2,
 	 .paused = 2,
 	 .sentences = {"Quorate: nodes alpha and beta have 1 of 1 votes; 1 is needed.", LEADS,
-		       "Node beta is here without a vote at present: an even number of votes could tie, or "
-		       "the votes have not followed yet.",
+		       "Node beta is here without a vote at present: an even number of votes could tie.",
 		       "Node beta is paused: it votes, and starts nothing until \"quorumctl node resume\".",
 		       "The quorum is lost when node alpha fails."}},
 	{.about = "all are paused",

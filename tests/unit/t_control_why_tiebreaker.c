@@ -237,9 +237,8 @@ static void a_configuration_waits(void)
 	snapshot.spread.text_tag.version = 3; /* it has the text */
 	UNIT_OK(!qd_why_config(&snapshot, text, sizeof(text)));
 	v->news_flags[2] = QD_NEWS_STUCK;
-	UNIT_OK(is_said("A change waits: configuration 65.4 has not reached node gamma: the disk there does "
-			"not answer or cannot "
-			"be written."));
+	UNIT_OK(is_said("A change waits: configuration 65.4 has not reached node gamma: the state store "
+			"there takes no write."));
 	v->news_flags[2] = 0;
 	(void)snprintf(snapshot.spread.unasked, sizeof(snapshot.spread.unasked), "node beta cannot be asked");
 	UNIT_OK(is_said("The last change of the configuration was refused: node beta cannot be asked. "

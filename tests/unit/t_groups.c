@@ -543,6 +543,11 @@ static void a_removed_group_is_not_shown_as_online(void)
 	UNIT_EQUAL(qd_groups_shown_why(&g, &g.slots[0]), QD_WHY_UNREPORTED);
 	hear_plan(&t, g.config + 1, QD_WHY_NONE);
 	UNIT_EQUAL(qd_groups_shown_why(&g, &g.slots[0]), QD_WHY_NONE);
+	unit_case("it is the leader's table that is outdated");
+	g.stale = false;
+	hear_plan(&t, g.config, QD_WHY_NONE);
+	qd_group_member_plan(&t, &without);
+	UNIT_EQUAL(qd_groups_shown_why(&g, &g.slots[0]), QD_WHY_UNREPORTED);
 }
 
 static void hear_online(struct qd_groups_context *t, uint64_t config)

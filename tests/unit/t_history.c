@@ -214,8 +214,8 @@ static enum qd_reason_code reason_read(size_t len)
 
 static void codes_travel_in_the_tail(void)
 {
-	static const uint8_t tail[] = {0x01, 0x54, 6, 0, 0, 0, QD_TROUBLE_STILL_STOPS, QD_REASON_EVICTED,
-				       1,    0,	   0, 0};
+	static const uint8_t tail[] = {0x01, 0x54, 7, 0, 0, 0, QD_TROUBLE_STILL_STOPS, QD_REASON_EVICTED,
+				       1,    0,	   0, 0, 1};
 	struct qd_group_remote web = there();
 	web.reason_code = QD_REASON_EVICTED;
 	web.exposed = 1;
@@ -223,6 +223,7 @@ static void codes_travel_in_the_tail(void)
 		begin();
 		a.trouble[1] = (struct qd_trouble){QD_TROUBLE_STILL_STOPS, "in other words"};
 		a.checks[0] = (struct qd_check_times){.node = with_checks, .count = 1};
+		a.lacks_tiebreaker[1] = true;
 		const size_t tail_at = write_report(1, &web, false);
 		const size_t len = write_report(1, &web, true);
 		UNIT_EQUAL(len, tail_at + sizeof(tail));
@@ -231,13 +232,14 @@ static void codes_travel_in_the_tail(void)
 		UNIT_EQUAL(b.trouble[1].code, QD_TROUBLE_STILL_STOPS);
 		UNIT_EQUAL(qd_history_find(&b, WEB, 1)->exposed, 1);
 		UNIT_EQUAL(b.checks[0].count, with_checks);
+		UNIT_OK(b.lacks_tiebreaker[1]);
 		for (size_t cut = tail_at + 1; cut < len; cut++)
 			UNIT_OK(!qd_report_read(&b, 1, report, cut));
 		report[tail_at + 2] = 2; /* too short for its group */
-		UNIT_OK(!qd_report_read(&b, 1, report, len - 4));
-		report[tail_at + 2] = 9; /* a later release has added to it, and has more codes */
+		UNIT_OK(!qd_report_read(&b, 1, report, len - 5));
+		report[tail_at + 2] = 10; /* a later release has added to it, and has more codes */
 		UNIT_EQUAL(reason_read(len + 3), QD_REASON_EVICTED);
-		report[len - 6] = report[len - 5] = report[len - 4] = UINT8_MAX;
+		report[len - 7] = report[len - 6] = report[len - 5] = UINT8_MAX;
 		UNIT_EQUAL(reason_read(len + 3), QD_REASON_NONE);
 		UNIT_EQUAL(b.trouble[1].code, QD_TROUBLE_NEEDS_PERSON);
 		UNIT_EQUAL(qd_history_find(&b, WEB, 1)->exposed, 0);

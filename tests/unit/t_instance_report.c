@@ -96,6 +96,8 @@ static void forgets_the_lack_of_what_stays_down(void)
 	static struct qd_instance instance = {.env = &env, .lifecycle = {.count = 2, .wanted = true}};
 	const struct qd_mono now = qd_mono_add(QD_MONO_ZERO, qd_span_ms(60000));
 	instance.lifecycle.resources[0].state = instance.lifecycle.resources[1].state = QD_RESOURCE_ONLINE;
+	qd_operation_init(&instance.operations[0], false);
+	qd_operation_init(&instance.operations[1], false);
 	qd_surroundings_answer(&instance.surroundings, 1, true, qd_span_ms(6000), QD_MONO_ZERO);
 	qd_instance_update_access(&instance, now);
 	UNIT_EQUAL(instance.report.fitness, QD_ACCESS_LOST);

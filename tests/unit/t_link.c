@@ -183,12 +183,23 @@ static void one_lost(void)
 	}
 }
 
+/* It is configured, and absent: a pair is more patient. */
+static void add_third_node(void)
+{
+	for (uint32_t id = 1; id <= 2; id++) {
+		struct qd_links_config config = net_config(&net, id, 3);
+		config.peers |= qd_set_of(3);
+		qd_links_configure(&net.node[id - 1].links, &config, net.now);
+	}
+}
+
 /* So many of one kind are lost in a row; whether each end had its link down for a while. */
 static void lose(enum qd_msg_kind kind, uint32_t count, bool expected)
 {
 	bool down[2] = {false, false};
 	unit_case("%s, %" PRIu32, qd_msg_kind_name(kind), count);
 	begin_settled(1);
+	add_third_node();
 	fate.kind = kind;
 	fate.left = count;
 	for (uint32_t ms = 0; ms < 12 * NET_DELAY_MS; ms++) {
@@ -208,6 +219,21 @@ static void five_not_four(void)
 		lose((enum qd_msg_kind)kind, NET_THRESHOLD - 1, false);
 		lose((enum qd_msg_kind)kind, NET_THRESHOLD, true);
 	}
+}
+
+static void pair_keeps_a_lossy_link(void)
+{
+	const struct qd_msg proof = {.kind = QD_MSG_PROOF, .to = 2};
+	begin_settled(1);
+	UNIT_EQUAL(qd_links_copies(&net.node[0].links, &proof, 1), 1);
+	fate.kind = QD_MSG_BACK_OK;
+	fate.left = UINT32_MAX;
+	net_run_ms(&net, 30L * NET_DELAY_MS);
+	UNIT_OK(net_hears(&net, 1, 2) && net_hears(&net, 2, 1));
+	UNIT_EQUAL(qd_links_copies(&net.node[0].links, &proof, 1), 8);
+	net_run_ms(&net, 10L * NET_DELAY_MS);
+	UNIT_OK(!net_hears(&net, 1, 2) && !net_hears(&net, 2, 1));
+	UNIT_EQUAL(qd_links_copies(&net.node[0].links, &proof, 1), 1);
 }
 
 /* How long after `fate` was set both ends think the other is gone; *apart: between the two. */
@@ -240,6 +266,8 @@ static void same_conclusion(void)
 		for (uint32_t phase_us = 0; phase_us < NET_DELAY_MS * 1000; phase_us += 777) {
 			unit_case("cut %zu, phase %" PRIu32 " us", i, phase_us);
 			begin(2, 1, 1);
+			if (cuts[i].kind >= QD_MSG_BACK)
+				add_third_node();
 			net_run(&net, qd_mono_add(net.now, qd_span_us(500000 + phase_us)));
 			fate.kind = cuts[i].kind;
 			fate.left = cuts[i].kind == QD_MSG_NONE ? 0 : UINT32_MAX;
@@ -537,6 +565,8 @@ static void names(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"a pair sends copies on a lossy link, and keeps it while HELLO is answered",
+	 pair_keeps_a_lossy_link},
 	{"an impossible configuration ends the process", refuses},
 	{"what is not for this node, link or session is dropped", drops_foreign},
 	{"an exchange is four messages, and no more", four_messages},

@@ -5,8 +5,8 @@
 #include "control/runner_proto.h"
 
 /* Of each kind, all fields empty. Who changes these raises QD_RUNNER_VERSION, here and in tests/cli/runner.py. */
-enum { VERSION = 18 };
-static const size_t ORDER_BYTES[] = {38, 170, 38, 38, 38, 38, 38, 42, 42, 46,
+enum { VERSION = 19 };
+static const size_t ORDER_BYTES[] = {38, 170, 38, 38, 50, 38, 38, 42, 42, 46,
 				     46, 46,  42, 42, 42, 42, 38, 46, 42};
 static const size_t MESSAGE_BYTES[] = {24, 24, 24, 24, 112, 50, 48, 42, 32, 24};
 

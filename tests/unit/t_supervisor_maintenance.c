@@ -191,6 +191,41 @@ static void restart_in_maintenance(const char *first_line, bool same)
 	end(); /* waits for the end of the adopted one */
 }
 
+static bool is_harmless(const void *context)
+{
+	(void)context;
+	return supervisor->list[0]->report.harmless;
+}
+
+/* The lease ends before the first check after the maintenance. */
+static void freezes_a_second_copy_by_hand(void)
+{
+	char seconds[32];
+	(void)snprintf(seconds, sizeof seconds, "1000.%d", (int)getpid());
+	begin();
+	if (machine.scopes.cgroups.folder[0] == '\0') {
+		unit_skip("no cgroup can be made");
+		end();
+		return;
+	}
+	(void)group_table_group(&table, "web");
+	group_table_command(&table, "server", (const char *const[]){"/bin/sleep", seconds, NULL})
+		->rule.suspend_by = QD_SUSPEND_FREEZE;
+	send_table();
+	becomes("web", QD_GROUP_IS_OFFLINE, 0);
+	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
+	qd_instance_set_maintenance(supervisor->list[0], true, rig_now());
+	const pid_t pid = start_by_hand("/bin/sleep", seconds);
+	until(has_command_line, &pid, "its command line");
+	qd_instance_set_maintenance(supervisor->list[0], false, rig_now());
+	qd_instance_suspend(supervisor->list[0], rig_now());
+	until(is_harmless, NULL, "the freeze");
+	const bool adopted = qd_cgroups_have(&machine.scopes.cgroups, pid);
+	(void)kill(-pid, SIGKILL); /* whatever the result */
+	end();
+	UNIT_OK(adopted);
+}
+
 static bool first_is_checked(const void *context)
 {
 	(void)context;
@@ -292,6 +327,7 @@ static void finds_rooms_below_another_cgroup(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"a command that was started by hand is frozen with its group", freezes_a_second_copy_by_hand},
 	{"a command that has ended is started again, one that was started by hand is adopted",
 	 adopts_a_start_by_hand},
 	{"an agent that cannot be called proves no stop", an_agent_that_is_gone_proves_no_stop},

@@ -66,7 +66,7 @@ static void named(void)
 	} rows[] = {
 		{{QD_TRACE_HEARD, 1, 1, 0}, 99, "node alpha is heard, incarnation 1"},
 		{{QD_TRACE_HEARD, 2, 1, 0}, 99, "node 2 is heard, incarnation 1"},
-		{{QD_TRACE_HEARD, 0, 1, 0}, 99, "node 0 is heard, incarnation 1"},
+		{{QD_TRACE_HEARD, 0, 1, 0}, 99, "node (none) is heard, incarnation 1"},
 		{{QD_TRACE_HEARD, 65, 1, 0}, 99, "node 65 is heard, incarnation 1"},
 		{{QD_TRACE_MEMBER, 1, 0x8000000000000005, 0}, 99, "member of epoch 1, nodes {alpha 3 omega}"},
 		{{QD_TRACE_MEMBER, 1, 1, 0}, 33, "member of epoch 1, nodes {alpha}"},

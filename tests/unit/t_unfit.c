@@ -54,6 +54,30 @@ static void reset_comes_last(void)
 	UNIT_OK(resets_at(2000 + TAKEOVER_MS));
 }
 
+static void drain_waits_for_no_base(void)
+{
+	begin_stuck();
+	groups.slots[1].is = QD_GROUP_IS_ONLINE;
+	groups.slots[1].shown.why = QD_WHY_USED;
+	groups.slots[groups.count++].shown.why = QD_WHY_MOVES; /* another user, on another node */
+	UNIT_OK(!resets_at(1000) && !resets_at(2 * TAKEOVER_MS) && !resets_at(9 * TAKEOVER_MS));
+	groups.slots[2].shown.why = QD_WHY_AFTER;
+	UNIT_OK(resets_at(10 * TAKEOVER_MS));
+}
+
+static void drain_ends_for_a_group_that_stays(void)
+{
+	begin_stuck();
+	groups.lease.epoch = 64;
+	groups.slots[1].is = QD_GROUP_IS_ONLINE;
+	groups.slots[1].mine = true;
+	UNIT_OK(!resets_at(1000) && !resets_at(2 * TAKEOVER_MS) && groups.lease.doomed != 0);
+	UNIT_OK(!resets_at(3 * TAKEOVER_MS) && !resets_at(9 * TAKEOVER_MS) && groups.lease.doomed == 0);
+	UNIT_EQUAL(groups.reset_bar, QD_RESET_BAR_RESIDENT);
+	groups.slots[1].is = QD_GROUP_IS_OFFLINE;
+	UNIT_OK(resets_at(10 * TAKEOVER_MS));
+}
+
 static void drain_is_bounded_without_a_store(void)
 {
 	for (int fails = 0; fails <= 1; fails++) {
@@ -227,6 +251,8 @@ static void answer_overtakes_news(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"a reset does not wait for a group that the stuck one runs after", drain_waits_for_no_base},
+	{"the drain for a reset ends if a group has no room elsewhere", drain_ends_for_a_group_that_stays},
 	{"a member that has stored a change is not stuck, whatever its last news were",
 	 answer_overtakes_news},
 	{"a store that hung with the witness gets time to return with it", witness_returns_first},

@@ -168,6 +168,12 @@ static bool warn_networks(const struct qd_control_snapshot *s, json_t *warnings)
 					     " is down: it is heard on others only.",
 					     name, l->network);
 	}
+	for (uint32_t id = qd_set_next(s->members, 0); id != 0; id = qd_set_next(s->members, id)) {
+		char text[QD_WHY_TEXT_MAX];
+		if (qd_why_lossy_link(s, id, text, sizeof(text)))
+			degraded =
+				qd_json_warn(warnings, "link", json_string(qd_why_name(s, id)), "%s", text);
+	}
 	for (uint32_t i = 0; i < s->network_count; i++) {
 		const struct qd_control_network *n = &s->networks[i];
 		if (n->used && !n->open)

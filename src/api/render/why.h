@@ -98,6 +98,8 @@ const char *qd_why_node_state(const struct qd_control_snapshot *s, uint32_t id);
 /* Why a node is unfit: a code, or NULL if it is not. And a sentence; false: it is not, or other sentences say it. */
 const char *qd_why_unfit_code(const struct qd_control_snapshot *s, uint32_t id);
 bool qd_why_unfit(const struct qd_control_snapshot *s, uint32_t id, char *to, size_t cap_bytes);
+/* A link to that node loses packets, and neither end is blamed. False: none does. */
+bool qd_why_lossy_link(const struct qd_control_snapshot *s, uint32_t id, char *to, size_t cap_bytes);
 
 /* How many links lead to the node. */
 uint32_t qd_why_links(const struct qd_control_snapshot *s, uint32_t id);

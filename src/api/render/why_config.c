@@ -19,7 +19,7 @@ static enum lack lack_of(const struct qd_control_snapshot *s, uint32_t id)
 {
 	const struct qd_cluster_status *v = &s->views;
 	const bool stuck = (v->news_flags[id - 1] & QD_NEWS_STUCK) != 0;
-	const bool waited_for = qd_set_has(v->members, id) || (stuck && qd_set_has(v->hears, id));
+	const bool waited_for = (qd_set_has(v->members, id) || stuck) && qd_set_has(v->hears, id);
 	if (id == s->node_id || !waited_for || qd_tag_compare(v->tags[id - 1], v->header.tag) >= 0)
 		return LACK_NONE;
 	if (qd_mono_before(s->now, qd_mono_add(s->spread.since, qd_span_ms(ON_ITS_WAY_MS))))
@@ -43,7 +43,7 @@ static void write_reason(const struct qd_control_snapshot *s, enum lack lack, ch
 			       "its text was fetched, but is not stored. \"quorumctl why\" there says more.");
 		return;
 	case LACK_STORE:
-		(void)snprintf(to, cap_bytes, "the disk there does not answer or cannot be written.");
+		(void)snprintf(to, cap_bytes, "the state store there takes no write.");
 		return;
 	case LACK_NONE:
 	case LACK_COUNT:

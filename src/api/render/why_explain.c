@@ -75,8 +75,9 @@ static void explain_apart(const struct qd_control_snapshot *s, uint64_t apart, s
 		const char *text;
 	} table[] = {
 		{QD_NEWS_LEAVING, "shutting down."},
-		{QD_NEWS_STUCK, "stuck: the state store there cannot be written, or the newest configuration "
-				"does not arrive (\"quorumctl why\" there says which)."},
+		{QD_NEWS_UNWRITABLE, "stuck: the state store there cannot be written."},
+		{QD_NEWS_STUCK,
+		 "stuck: the newest configuration is not stored there (\"quorumctl why\" there says why)."},
 		{QD_NEWS_HELD,
 		 "staying out after losing too many packets: check the networks and the load there."},
 	};
@@ -109,11 +110,14 @@ static void explain_voteless(const struct qd_control_snapshot *s, uint64_t missi
 			   "%s %s no vote at present: the votes follow the membership (dynamic votes), and "
 			   "come back with %s.",
 			   qd_why_subject(s, out & missing).text, one ? "has" : "have", one ? "it" : "them");
-	if (v->model != QD_MODEL_DISK_ONLY)
-		explain_nodes(s, out & s->views.members,
-			      "here without a vote at present: an even number of votes could tie, or the "
-			      "votes have not followed yet.",
-			      w);
+	if (v->model == QD_MODEL_DISK_ONLY || (out & s->views.members) == 0)
+		return;
+	const uint64_t spare =
+		qd_votes_dynamic(v, s->views.members, v->tiebreaker_out ? 0 : qd_votes_tiebreaker(v)).out;
+	explain_nodes(s, out & s->views.members & spare,
+		      "here without a vote at present: an even number of votes could tie.", w);
+	explain_nodes(s, out & s->views.members & ~spare,
+		      "here without a vote at present: the votes have not followed yet.", w);
 }
 
 static void explain_paused(const struct qd_control_snapshot *s, struct qd_why *w)
@@ -163,7 +167,7 @@ static void explain_survivor(const struct qd_control_snapshot *s, struct qd_why 
 		return;
 	const uint64_t left = v->members & ~qd_set_of(v->leader);
 	if (left == 0 || qd_conf_header_quorate(&v->header, left, 0) ||
-	    !qd_conf_header_quorate(&v->header, left, tiebreaker))
+	    qd_set_has(qd_why_needed_nodes(s), v->leader))
 		return;
 	const char *name = qd_why_tiebreaker(tiebreaker);
 	if (v->survivor != 0)

@@ -3,6 +3,7 @@
 
 #include "api/render/why_standby.h"
 #include "api/render/why_state.h"
+#include "api/render/why_store.h"
 
 #include <stdio.h>
 
@@ -54,7 +55,7 @@ static const struct {
 	const char *code;
 	const char *cause;
 } REASONS[QD_FAILOVER_ANSWER_COUNT] = {
-	[QD_FAILOVER_NO_QUORUM] = {"quorum", "the other nodes have no quorum without that one"},
+	[QD_FAILOVER_NO_QUORUM] = {"quorum", NULL},
 	[QD_FAILOVER_MAINTENANCE] = {"maintenance", "it is in maintenance"},
 	[QD_FAILOVER_ONLY_OWNER] = {"only-owner", "it has no other owner"},
 	[QD_FAILOVER_NO_OWNER] = {"no-owner", "no other owner takes groups"},
@@ -76,7 +77,13 @@ static void describe_cause(const struct qd_control_snapshot *s, const struct qd_
 	const uint64_t away = others & ~s->views.members,
 		       paused = others & ~away & s->views.header.votes.paused;
 	const uint64_t named = paused != 0 ? paused : away;
-	if (f->answer == QD_FAILOVER_NO_OWNER && named != 0)
+	const uint64_t stores = others & qd_why_stores(s, QD_STORE_UNWRITABLE);
+	if (f->answer == QD_FAILOVER_NO_QUORUM)
+		qd_why_needed_cause(s, f->from, to, cap_bytes);
+	else if (f->answer == QD_FAILOVER_NO_OWNER && stores != 0)
+		(void)snprintf(to, cap_bytes, "the state store of %s cannot be written",
+			       qd_why_names(s, stores).text);
+	else if (f->answer == QD_FAILOVER_NO_OWNER && named != 0)
 		(void)snprintf(to, cap_bytes, "%s %s %s", qd_why_names(s, named).text,
 			       qd_set_count(named) == 1 ? "is" : "are", paused != 0 ? "paused" : "not up");
 	else if (f->answer == QD_FAILOVER_STANDBY_UNABLE)

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Why a group does not run as it should, and what to do. */
 #include "api/render/why.h"
+#include "api/render/why_state.h"
+#include "api/render/why_store.h"
 
 #include "base/assert.h"
 #include "os/loop.h"
@@ -404,6 +406,17 @@ bool qd_why_group_is_outdated(const struct qd_control_groups *g, uint32_t i)
 	return group->first != first->first;
 }
 
+static void explain_unheard(const struct about *a, enum qd_group_is is, uint32_t node)
+{
+	char cause[QD_WHY_TEXT_MAX / 2] = "";
+	const bool waits = a->s->views.quorate && qd_why_stores(a->s, QD_STORE_UNWRITABLE) != 0 &&
+			   qd_set_has(qd_why_needed_nodes(a->s), node);
+	if (waits)
+		qd_why_needed_cause(a->s, node, cause, sizeof(cause));
+	explain(a, "Group %s was last %s on %s, which is not heard%s%s.", a->name, qd_group_is_name(is),
+		qd_why_name(a->s, node), waits ? ". It cannot move: " : "", cause);
+}
+
 bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_groups *g, uint32_t i,
 		  char *to, size_t cap_bytes)
 {
@@ -426,8 +439,7 @@ bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_g
 			"returns, unless another node was given the group meanwhile.",
 			a.name);
 	else if (!good && qd_control_group_is_unheard(g, i))
-		explain(&a, "Group %s was last %s on %s, which is not heard.", a.name, qd_group_is_name(is),
-			qd_why_name(s, node));
+		explain_unheard(&a, is, node);
 	else if (!good && (node != 0 || is == QD_GROUP_IS_STUCK))
 		explain_state(&a, is, node);
 	else if (!good && !s->views.quorate)

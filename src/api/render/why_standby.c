@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/render/why_standby.h"
 
+#include "api/render/why_state.h"
+#include "api/render/why_store.h"
+
 #include <stdio.h>
 
 /* NULL: it has said nothing. */
@@ -28,6 +31,19 @@ uint64_t qd_why_standby_nodes(const struct qd_control_snapshot *s, const struct 
 	return nodes;
 }
 
+/* What keeps a node from taking over from `owner`, whatever its probe has found; NULL: nothing. */
+static const char *obstacle_of(const struct qd_control_snapshot *s, uint32_t node, uint32_t owner)
+{
+	if (qd_why_store_health(s, node) == QD_STORE_UNWRITABLE)
+		return "its state store cannot be written";
+	if (qd_why_flagged(s, qd_set_of(node), QD_CONTROL_NO_TIEBREAKER) == 0 ||
+	    !qd_set_has(qd_why_needed_nodes(s), owner))
+		return NULL;
+	return qd_votes_tiebreaker(&s->views.header.votes) == QD_TIEBREAKER_DISK
+		       ? "the quorum disk does not answer it"
+		       : "the witness does not answer it";
+}
+
 struct qd_why_standby qd_why_standby(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
 				     uint32_t i, uint32_t node)
 {
@@ -45,6 +61,12 @@ struct qd_why_standby qd_why_standby(const struct qd_control_snapshot *s, const 
 	if (!qd_set_has(qd_why_standby_nodes(s, g, i), node) ||
 	    (all->config != t->config && e->is.could != QD_READINESS_NO))
 		return is;
+	const char *obstacle = obstacle_of(s, node, qd_control_group_node(g, i));
+	if (obstacle != NULL && e->is.could != QD_READINESS_NO) {
+		is.could = QD_READINESS_NO;
+		is.reason = obstacle;
+		return is;
+	}
 	is.could = e->is.could;
 	is.resource = culprit != NULL ? qd_table_text(t, culprit->name) : "";
 	if (is.could >= QD_READINESS_PERHAPS)

@@ -20,6 +20,8 @@ static inline double qd_why_seconds(struct qd_span span)
 /* With networks: how it is, and what would change it (why_votes.c). `missing`: configured nodes that take no part. */
 void qd_why_quorate(const struct qd_control_snapshot *s, struct qd_why *w);
 uint64_t qd_why_needed_nodes(const struct qd_control_snapshot *s); /* the quorum ends with any one of them */
+/* Why the others have no quorum without one of those: "the witness does not answer node alpha". */
+void qd_why_needed_cause(const struct qd_control_snapshot *s, uint32_t id, char *to, size_t cap_bytes);
 void qd_why_would_lose(const struct qd_control_snapshot *s, struct qd_why *w);
 void qd_why_not_quorate(const struct qd_control_snapshot *s, struct qd_why *w);
 void qd_why_would_gain(const struct qd_control_snapshot *s, uint64_t missing, struct qd_why *w);

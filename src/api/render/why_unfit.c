@@ -26,8 +26,11 @@ static const struct cause {
 static const struct cause *cause_of(const struct qd_control_snapshot *s, uint32_t id)
 {
 	const bool is_heard = id == s->node_id || qd_set_has(s->views.hears, id);
+	/* It only suspects its cable: the others may be dead. */
+	const bool is_alone = id == s->node_id && (s->views.hears & ~qd_set_of(id)) == 0;
+	const uint64_t flags = s->views.news_flags[id - 1] & ~(uint64_t)(is_alone ? QD_NEWS_LOSSY : 0);
 	for (size_t i = 0; is_heard && i < sizeof(CAUSES) / sizeof(CAUSES[0]); i++)
-		if ((s->views.news_flags[id - 1] & CAUSES[i].flags) == CAUSES[i].flags)
+		if ((flags & CAUSES[i].flags) == CAUSES[i].flags)
 			return &CAUSES[i];
 	return NULL;
 }
@@ -75,5 +78,18 @@ bool qd_why_unfit(const struct qd_control_snapshot *s, uint32_t id, char *to, si
 	describe_extent(s, id, cause->flags, extent, sizeof(extent));
 	(void)snprintf(to, cap_bytes, "Node %s is unfit, and is chosen last for groups: %s.%s",
 		       qd_why_name(s, id), cause->text, extent);
+	return true;
+}
+
+bool qd_why_lossy_link(const struct qd_control_snapshot *s, uint32_t id, char *to, size_t cap_bytes)
+{
+	char extent[QD_WHY_TEXT_MAX / 2] = "";
+	if (qd_why_flagged(s, qd_set_of(id), QD_CONTROL_LOSSY_LINKS) == 0 ||
+	    qd_why_flagged(s, qd_set_of(id) | qd_set_of(s->node_id), QD_NEWS_LOSSY) != 0)
+		return false;
+	describe_extent(s, id, QD_NEWS_LOSSY, extent, sizeof(extent));
+	(void)snprintf(to, cap_bytes,
+		       "Packets to node %s are lost. Check the cables and switch ports at both ends.%s",
+		       qd_why_name(s, id), extent);
 	return true;
 }

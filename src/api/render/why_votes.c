@@ -49,10 +49,10 @@ static void explain_tiebreaker(const struct qd_control_snapshot *s, struct qd_wh
 	if (tiebreaker == 0)
 		return;
 	if (qd_votes_of_tiebreaker(votes) == 0)
-		qd_why_add(w,
-			   "The %s has no vote at present: without it the number of votes is odd, so that no "
-			   "two halves can tie, or it could not be reached when the votes were adjusted.",
-			   qd_why_tiebreaker(tiebreaker));
+		qd_why_add(w, "The %s has no vote at present: %s.", qd_why_tiebreaker(tiebreaker),
+			   qd_votes_dynamic(votes, v->members, tiebreaker).tiebreaker_out
+				   ? "without it the number of votes is odd, so that no two halves can tie"
+				   : "it gets one once it has answered the leader for a while");
 	else if (v->other_voter)
 		explain_other_voter(s, w);
 	else if (v->tiebreaker_holder == 0)
@@ -81,10 +81,16 @@ static uint64_t without_store(const struct qd_control_snapshot *s)
 	return qd_why_flagged(s, s->views.set, QD_NEWS_NO_VOTE);
 }
 
+static uint64_t unheard(const struct qd_control_snapshot *s)
+{
+	return s->views.members & ~s->views.hears & ~qd_set_of(s->node_id);
+}
+
 /* Who could promise no new view. */
 static uint64_t unable(const struct qd_control_snapshot *s)
 {
-	return qd_why_stores(s, QD_STORE_UNWRITABLE) | qd_why_flagged(s, s->views.members, QD_NEWS_STUCK);
+	return qd_why_stores(s, QD_STORE_UNWRITABLE) | qd_why_flagged(s, s->views.members, QD_NEWS_STUCK) |
+	       unheard(s);
 }
 
 /* ------------------------------------------------ quorate */
@@ -115,7 +121,8 @@ static uint64_t needed_of(const struct qd_control_snapshot *s, const struct qd_c
 {
 	const struct qd_cluster_status *v = &s->views;
 	const bool itself = v->other_voter && v->leader != s->node_id;
-	const uint64_t others = v->others | (itself ? qd_set_of(s->node_id) : 0);
+	const uint64_t others = v->others | (itself ? qd_set_of(s->node_id) : 0) |
+				qd_why_flagged(s, v->members, QD_CONTROL_NO_TIEBREAKER);
 	uint64_t needed = 0;
 	for (uint32_t id = qd_set_next(v->members, 0); id != 0; id = qd_set_next(v->members, id)) {
 		/* Whoever is left can take the disk or the witness over, if it reaches the same one. */
@@ -169,6 +176,27 @@ uint64_t qd_why_needed_nodes(const struct qd_control_snapshot *s)
 	const struct qd_cluster_status *v = &s->views;
 	return needed_of(s, &v->header, v->members & ~without_store(s) & ~unable(s),
 			 qd_why_witness_store(s) == NULL ? tiebreakers_of(s, v->members) : 0);
+}
+
+void qd_why_needed_cause(const struct qd_control_snapshot *s, uint32_t id, char *to, size_t cap_bytes)
+{
+	const uint64_t left = s->views.members & ~qd_set_of(id);
+	const uint64_t stores = qd_why_stores(s, QD_STORE_UNWRITABLE) & left;
+	const uint64_t cut_off = qd_why_flagged(s, left, QD_CONTROL_NO_TIEBREAKER);
+	const uint32_t tiebreaker = qd_conf_header_tiebreakers(&s->views.header);
+	if ((unheard(s) & left) != 0)
+		(void)snprintf(to, cap_bytes, "this node does not hear %s",
+			       qd_why_names(s, unheard(s) & left).text);
+	else if (stores != 0)
+		(void)snprintf(to, cap_bytes, "the state store of %s cannot be written",
+			       qd_why_names(s, stores).text);
+	else if (cut_off != 0 && tiebreaker != 0)
+		(void)snprintf(to, cap_bytes, "the %s does not answer %s", qd_why_tiebreaker(tiebreaker),
+			       qd_why_names(s, cut_off).text);
+	else if (qd_why_witness_store(s) != NULL)
+		(void)snprintf(to, cap_bytes, "the witness cannot write its store");
+	else
+		(void)snprintf(to, cap_bytes, "the other nodes have no quorum without that one");
 }
 
 void qd_why_would_lose(const struct qd_control_snapshot *s, struct qd_why *w)

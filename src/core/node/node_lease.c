@@ -46,7 +46,12 @@ static uint64_t find_silent(const struct qd_node *n, const struct qd_node_lease 
 {
 	const struct qd_cluster *c = &n->cluster;
 	const uint64_t self = qd_set_of(c->config.node_id);
-	const uint64_t others = c->leader.installed_by & lease->members & ~self;
+	/* One that has restarted has not installed the view any more. */
+	const bool is_settled =
+		qd_mono_reached(n->now, qd_mono_add(c->view_since, n->config.times.takeover)) &&
+		QD_RULE(GROUP_RESTARTED_SILENT);
+	const uint64_t others =
+		(is_settled ? lease->members : c->leader.installed_by & lease->members) & ~self;
 	uint64_t silent = 0;
 	if (lease->leader == 0)
 		return ~c->hears & ~self;
