@@ -111,6 +111,7 @@ void processes_start_by_hand(struct sim *s, struct sim_machine *m, uint32_t grou
 	struct sim_copy *copy = &m->supervisor.list[group];
 	copy->scopes[part].waits_in = 0; /* that ends the wait of a start */
 	copy->scopes[part].untrue_t = 0;
+	copy->is_whole = false; /* as at any start */
 	copy->scopes[part].services[shared] =
 		(struct sim_service){.state = SIM_SERVICE_WORKS,
 				     .pid = ++m->supervisor.last_pid,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a node remembers of others' rights, message by message (docs/internals/membership.md sections 5, 7 and 8): rules
  * that only a chain of a dozen rare events shows in a whole cluster (tests/data/model-mutants.tsv has both chains). */
+#include "core/node_lease.h"
 #include "views.h"
 
 static bool somebody_owns(const struct vw *w)
@@ -238,7 +239,27 @@ static void late_round(void)
 	vw_free(w);
 }
 
+/* Node 3 dies; before that, the leader may have got a longer R than that node's lease has. */
+static void challenge_needs_steady_times(void)
+{
+	for (int has_grown = 0; has_grown <= 1; has_grown++) {
+		struct vw *w = vw_settled(3, QD_MODEL_NODE_MAJORITY, false);
+		struct qd_node *leader = &w->node[1].core;
+		struct qd_node_lease lease;
+		vw_kill(w, 3);
+		if (has_grown)
+			leader->cluster.steady_at = QD_NEVER;
+		vw_run(w, 5000);
+		qd_node_lease_get(leader, &lease);
+		UNIT_OK(lease.members == 3 && !qd_mono_is_never(lease.free_at));
+		UNIT_EQUAL(qd_span_to_ms(qd_mono_sub(lease.free_at, qd_node_lease_challenged_at(&lease))),
+			   has_grown ? 0 : 2000);
+		vw_free(w);
+	}
+}
+
 static const struct unit_test TESTS[] = {
+	{"a start at the challenge needs times that have not grown", challenge_needs_steady_times},
 	{"a round that was answered long ago gives no lease", late_round},
 	{"members keep their rights where a dead leader is noticed in time", rights_outlast_the_leader},
 	{"a late farewell clears nothing that came with later promises", late_farewell},

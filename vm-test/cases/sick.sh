@@ -13,7 +13,8 @@ IMAGE_PACKAGES+=$IMAGE_SERVICES
 root=$VM_RUN/overlay/install
 SERVICES=(command unit script)
 NODES=(node1 node2 node3)
-SICK_S=${SICK_S:-95} # a thorough check is due, and what follows from it
+# How long each lasts: until the checks have run out, with all repetitions. All times are the defaults.
+declare -A LASTS_S=([forks]=70 [memory]=60 [thrash]=60 [hang]=195 [failure]=80)
 SILENT_MAX_S=30
 
 need() {
@@ -34,14 +35,6 @@ case $1 in
   stop) pkill -KILL -f 'bin/beat script$'; exit 0 ;;
   monitor) pgrep -f 'bin/beat script$' >/dev/null || exit 7 ;;
 esac
-END
-  install /dev/stdin "$root/usr/local/bin/shorten" <<'END'
-#!/bin/sh
-sed -i -E '/^  (unit|script):/ s/}$/, check_timeout: 5s, stop_timeout: 10s}/' "$1"
-END
-  install /dev/stdin "$root/usr/local/bin/restore" <<'END'
-#!/bin/sh
-sed -i 's/, check_timeout: 5s, stop_timeout: 10s//' "$1"
 END
   # It is forked before the harm, and ends that without a program.
   install /dev/stdin "$root/usr/local/bin/harm" <<'END'
@@ -139,14 +132,6 @@ gather_on() {
 
 # ------------------------------------------------ mishaps
 
-# On one sick disk the services work on while their checks and stops run out. With the defaults that would take minutes.
-set_timeouts() {
-  case $1,$2 in
-    hang,node? | failure,node?) guest_exec node3 "quorumctl config show | grep -q check_timeout || EDITOR=shorten quorumctl config edit --yes" ;;
-    *) guest_exec node3 "! quorumctl config show | grep -q check_timeout || EDITOR=restore quorumctl config edit --yes" ;;
-  esac
-}
-
 throttle() {
   guest_qmp "$1" block_set_io_throttle '{"device": "virtio0", "bps": '"$2"', "bps_rd": 0, "bps_wr": 0, "iops": 0, "iops_rd": 0, "iops_wr": 0}'
 }
@@ -181,14 +166,10 @@ judge() {
   node=$(beats_on "$3") gap=$(silence "$3" "$4")
   how="is undisturbed, and its longest pause was $gap s"
   [ "$(copies "$3" "$4")" = 1 ] || how="runs on $node after $gap s"
-  # Without a watchdog nothing frees a group whose stop needs a program. The stop of a command needs none.
-  if [ "$2" = node2 ] && [ "$3" != command ] && grep -q "$3: stuck" "$VM_RUN/status"; then
+  # Its service has stalled with all programs. Without a watchdog nothing frees a group whose stop needs one.
+  if [ "$1 $2" = "thrash node2" ] && [ "$3" != command ] && grep -q "$3: stuck" "$VM_RUN/status"; then
     check "$2, $1: $3 stays, and runs on ${node:-no node}; the status names the power switch" grep "power switch" "$VM_RUN/status"
-    if [ "$1" = thrash ] || [ "$1 $3" = "failure script" ]; then # it was killed, and nothing can prove that
-      check "no other node runs it" test "${node:-node2}" = node2 -a "$(copies "$3" "$4")" -le 1
-    else
-      check "it is undisturbed" test "$node $(copies "$3" "$4")" = "node2 1"
-    fi
+    check "no other node runs it" test "${node:-node2}" = node2 -a "$(copies "$3" "$4")" -le 1
     return
   fi
   check "$2, $1: $3 $how" test -n "$node" -a "$gap" -le $SILENT_MAX_S
@@ -196,8 +177,7 @@ judge() {
 }
 
 one_is_sick() {
-  local since service SICK_S=$SICK_S
-  [ "$1" != thrash ] || SICK_S=60
+  local since service
   need "all run on $2" wait_until 200 gather_on "$2"
   since=$EPOCHREALTIME
   need "$2: $1" strike "$1" "$2"
@@ -211,10 +191,8 @@ one_is_sick() {
   mend "$1" "$2"
 }
 
-# A sick disk is mended when a check has run out, but before its repetitions and the stop have: then the service is killed.
 all_are_sick() {
-  local since name service killed restarts=0 SICK_S=$SICK_S
-  [ "$1" = hang ] || [ "$1" = failure ] || SICK_S=60
+  local since name service killed restarts=0
   need "all run on node1" wait_until 200 gather_on node1
   since=$EPOCHREALTIME killed=$(oom_kills)
   for name in "${NODES[@]}"; do need "$name: $1" strike "$1" "$name"; done
@@ -242,8 +220,8 @@ boot "${NODES[@]}"
 nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig KILL /usr/bin/python3 -B "$VM_HERE/beats.py" record "$VM_RUN/beats" &
 for name in "${NODES[@]}"; do need "$name starts" start "$name" "quorumctl cluster create"; done
 for mishap in ${MISHAPS:-forks memory thrash hang failure}; do
+  SICK_S=${LASTS_S[$mishap]}
   for victim in ${VICTIMS:-node1 node2 all}; do
-    need "the timeouts are set" set_timeouts "$mishap" "$victim"
     if [ "$victim" != all ]; then one_is_sick "$mishap" "$victim"; else all_are_sick "$mishap"; fi
   done
 done
