@@ -11,6 +11,7 @@
 #                  death N     N calm clusters with groups, in which one node dies
 #                  shutdown N  the same in every model, and it is shut down in order
 #                  restart N   the same, and only its quorumd is restarted
+#                  sick N      the same, and its system disk fails or hangs
 #                  permits N   N schedules of two voters and a tiebreaker, with faults in bursts
 #                  odd N       N schedules before a disk that does not count key changes, or keeps the reservation under
 #                              its first key
