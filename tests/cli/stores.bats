@@ -104,6 +104,17 @@ all_run() { [ "$(ctl "$1" group list --json | gojq '[.[] | select(.state == "onl
   [ "$(ctl "$N" group list --json | gojq --arg node "${NAMES[M]}" '[.[] | select(.node == $node)] | length')" = 0 ]
 }
 
+@test "a leader with a read-only store says how it is drained" {
+  three
+  read_only +i "$L"
+  all_see "$L" unwritable
+  run ! ctl "$M" node pause "${NAMES[L]}" --drain
+  [[ $output == *'run "quorumctl handover", then ask on another one'* ]]
+  ctl "$M" handover
+  ctl "$M" node pause "${NAMES[L]}" --drain
+  tgt_wait 30 all_run "$M"
+}
+
 @test "full disks refuse a change by name, and a failover needs no room" {
   three
   before=$(running)

@@ -150,12 +150,14 @@ void qd_operator_change(struct qd_operator *o, struct qd_tag from, uint32_t off,
 static void refuse_text(struct qd_operator *o, const char *why)
 {
 	const struct qd_conf *conf = o->config.conf;
-	qd_control_server_refuse(
-		o->config.control, QD_REPLY_FAILED,
-		"node %s cannot store it: %s; nothing is changed. To drain that node, %sask on another one",
-		conf->nodes[conf->node_id].name, why,
-		o->config.node->cluster.state == QD_CLUSTER_LEADING ? "run \"quorumctl handover\", then "
-								    : "");
+	const char *advice =
+		o->config.node->cluster.state == QD_CLUSTER_LEADING
+			? ". To drain that node, run \"quorumctl handover\", then ask on another one"
+			: ". To drain that node, ask on another one";
+	const bool is_unfit = qd_shell_config_monitor(o->config.texts)->health == QD_STORE_UNWRITABLE;
+	qd_control_server_refuse(o->config.control, QD_REPLY_FAILED,
+				 "node %s cannot store it: %s; nothing is changed%s",
+				 conf->nodes[conf->node_id].name, why, is_unfit ? advice : "");
 }
 
 /* A store that hangs would keep every other order waiting. */
