@@ -110,7 +110,8 @@ static bool has_cgroup_open(pid_t thread)
 	for (const struct dirent *d = readdir(fds); d != NULL && !has; d = readdir(fds)) {
 		const ssize_t len = readlinkat(dirfd(fds), d->d_name, path, sizeof path - 1);
 		path[len > 0 ? len : 0] = '\0';
-		has = strcmp(basename(path), "cgroup.procs") == 0;
+		const char *name = strrchr(path, '/');
+		has = name != NULL && strcmp(name, "/cgroup.procs") == 0;
 	}
 	(void)closedir(fds); /* read-only: nothing can be lost */
 	return has;
