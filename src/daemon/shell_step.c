@@ -8,6 +8,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 struct qd_shell_step {
 	struct qd_proposal_log proposals;
@@ -195,6 +196,8 @@ void qd_shell_step(struct qd_shell *s, struct qd_event *ev)
 		step->late_ns_max = larger(step->late_ns_max, s->now.ns - qd_shell_step_deadline(s).ns);
 	ev->now = s->now;
 	const struct qd_mono begun = qd_clock_now(); /* only for the statistics */
+	memset(step->out.list, 0,
+	       sizeof step->out.list); /* a step sets only the fields that it has a use for */
 	if (s->groups != NULL)
 		qd_shell_groups_step(s->groups, qd_shell_is_stale(s), ev, &step->out);
 	else

@@ -109,10 +109,12 @@ all_run() { [ "$(ctl "$1" group list --json | gojq '[.[] | select(.state == "onl
   read_only +i "$L"
   all_see "$L" unwritable
   run ! ctl "$M" node pause "${NAMES[L]}" --drain
-  [[ $output == *'run "quorumctl handover", then ask on another one'* ]]
-  ctl "$M" handover
+  [[ $output == *'stop quorumd there, then ask on another one'* ]]
+  pid=NODE_PID_$L
+  kill "${!pid}"
+  has_left() { all_run "$M" && [ "$(ctl "$M" group list --json | gojq --arg node "${NAMES[L]}" 'any(.node == $node)')" = false ]; }
+  tgt_wait 30 has_left
   ctl "$M" node pause "${NAMES[L]}" --drain
-  tgt_wait 30 all_run "$M"
 }
 
 @test "full disks refuse a change by name, and a failover needs no room" {

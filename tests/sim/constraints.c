@@ -466,12 +466,20 @@ static bool cannot_run(const struct sim *s, const struct sim_machine *leads, uin
 	return false;
 }
 
-/* It runs after a farm whose own base is down, and is held up by `other`. */
+/* It is down, or those that run after it are stopped for its move. */
+static bool is_unusable(const struct sim *s, uint32_t base)
+{
+	const struct qd_groups *plans = &leader(s)->groups;
+	const uint32_t i = qd_groups_index(plans, s->c.groups.ids[base]);
+	return s->c.groups.online_t[base] == SIM_NEVER ||
+	       (i < plans->count && plans->slots[i].shown.why == QD_WHY_USED);
+}
+
+/* It runs after a farm whose own base is held up by `other`. */
 static bool farm_is_held_by(const struct sim *s, uint32_t group, uint32_t other)
 {
 	for (uint32_t base = 0; base < related_now(s) && depends_on_instance(s, group, 0); base++)
-		if (is_after(s, 0, base) && s->c.groups.online_t[base] == SIM_NEVER &&
-		    is_bound_to(s, base, other))
+		if (is_after(s, 0, base) && is_unusable(s, base) && is_bound_to(s, base, other))
 			return true;
 	return false;
 }

@@ -197,6 +197,12 @@ static bool is_harmless(const void *context)
 	return supervisor->list[0]->report.harmless;
 }
 
+static bool is_idle(const void *context)
+{
+	(void)context;
+	return supervisor->list[0]->operations[0].phase == QD_OPERATION_IDLE;
+}
+
 /* The lease ends before the first check after the maintenance. */
 static void freezes_a_second_copy_by_hand(void)
 {
@@ -217,6 +223,7 @@ static void freezes_a_second_copy_by_hand(void)
 	qd_instance_set_maintenance(supervisor->list[0], true, rig_now());
 	const pid_t pid = start_by_hand("/bin/sleep", seconds);
 	until(has_command_line, &pid, "its command line");
+	until(is_idle, NULL, "the end of its check");
 	qd_instance_set_maintenance(supervisor->list[0], false, rig_now());
 	qd_instance_suspend(supervisor->list[0], rig_now());
 	until(is_harmless, NULL, "the freeze");

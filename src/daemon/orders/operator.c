@@ -150,10 +150,9 @@ void qd_operator_change(struct qd_operator *o, struct qd_tag from, uint32_t off,
 static void refuse_text(struct qd_operator *o, const char *why)
 {
 	const struct qd_conf *conf = o->config.conf;
-	const char *advice =
-		o->config.node->cluster.state == QD_CLUSTER_LEADING
-			? ". To drain that node, run \"quorumctl handover\", then ask on another one"
-			: ". To drain that node, ask on another one";
+	const char *advice = o->config.node->cluster.state == QD_CLUSTER_LEADING
+				     ? ". To drain that node, stop quorumd there, then ask on another one"
+				     : ". To drain that node, ask on another one";
 	const bool is_unfit = qd_shell_config_monitor(o->config.texts)->health == QD_STORE_UNWRITABLE;
 	qd_control_server_refuse(o->config.control, QD_REPLY_FAILED,
 				 "node %s cannot store it: %s; nothing is changed%s",
