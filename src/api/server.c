@@ -64,6 +64,11 @@ struct qd_http {
 	int crowd[PORT_CROWD]; /* microhttpd's descriptors, the oldest first */
 };
 
+/* The id of an exchange that has come before quorumd's first snapshot, and waits for it. */
+static const uint64_t UNASKED = UINT64_MAX;
+
+static void ask(struct qd_http *h, struct qd_exchange *x);
+
 /* Its connections are strangers', and it has no streams. */
 static bool is_tcp(const struct qd_http *h)
 {
@@ -150,7 +155,7 @@ static int on_tick(sd_event_source *source, uint64_t usec, void *context)
 		if (x->asks_again)
 			ask_again(x, usec);
 		if (x->waits && x->ticks_left-- == 0)
-			qd_exchange_give_up(x);
+			qd_exchange_give_up(x, x->id != UNASKED);
 	}
 	if (usec - h->groups_asked_at >= GROUPS_US && count_streams(h) > 0) {
 		h->groups_asked_at = usec;
@@ -201,12 +206,16 @@ static void on_changed(void *context, const struct qd_control_snapshot *snapshot
 	struct qd_http *h = context;
 	h->seen.snapshot = *snapshot;
 	h->seen.any = true;
-	if (is_tcp(h))
-		return;
-	h->unpublished = true;
-	if (snapshot->has_cluster)
+	for (struct qd_exchange *x = h->first; x != NULL; x = x->next) {
+		if (x->waits && x->id == UNASKED) {
+			x->id = 0;
+			ask(h, x);
+		}
+	}
+	h->unpublished = !is_tcp(h);
+	if (h->unpublished && snapshot->has_cluster)
 		h->reads.groups_wanted = true; /* one request at a time, however fast changes come */
-	else
+	else if (h->unpublished)
 		publish(h);
 	pump(h);
 }
@@ -266,6 +275,12 @@ static void ask(struct qd_http *h, struct qd_exchange *x)
 {
 	struct qd_request request;
 	struct qd_request_problem problem;
+	if (!h->seen.any && qd_daemon_is_connected(h->daemon)) {
+		x->id = UNASKED;
+		x->ticks_left = QD_EXCHANGE_ASK_US / TICK_US;
+		qd_exchange_wait(x);
+		return;
+	}
 	if (!qd_request_read(x, h->seen.any ? &h->seen.snapshot : NULL, &request, &problem)) {
 		refuse(h, x, problem.status, problem.code, problem.text);
 		return;

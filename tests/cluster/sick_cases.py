@@ -38,6 +38,7 @@ def begin(rig):
     open(rig.folder + '/groups.log', 'a', encoding='utf-8').close()
     rig.start_all()
     rig.wait_view(sorted(rig.nodes))
+    wait_for(lambda: all('nodes' in (node.status() or {}) for node in rig.nodes.values()), rig.limit(), 'quorum-api on all nodes')
 
 
 # ------------------------------------------------ a bad cable

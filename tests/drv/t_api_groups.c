@@ -134,13 +134,10 @@ static bool hears(int fd, const char *wanted)
 static int asks(const char *method, const char *path, const char *body)
 {
 	int status = 0;
-	do {					    /* until it has found its quorumd */
-		(void)sd_event_run(event, TURN_US); /* or nothing was to do */
-		const int fd = request(method, path, body);
-		(void)hears(fd, "\n\n\n");
-		(void)close(fd); /* nothing is left in it */
-		(void)sscanf(answer, "HTTP/1.%*d %d", &status);
-	} while (status == 503 && strstr(answer, "unreachable") != NULL);
+	const int fd = request(method, path, body); /* the first one comes before quorumd's snapshot */
+	(void)hears(fd, "\n\n\n");
+	(void)close(fd); /* nothing is left in it */
+	(void)sscanf(answer, "HTTP/1.%*d %d", &status);
 	return status;
 }
 

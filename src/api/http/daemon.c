@@ -32,13 +32,18 @@ struct qd_daemon {
 	uint8_t packet[QD_CONTROL_PACKET_MAX];
 };
 
+static void disconnect(struct qd_daemon *d)
+{
+	d->io = sd_event_source_disable_unref(d->io);
+	(void)close(d->fd); /* nothing was buffered here */
+	d->fd = -1;
+}
+
 static void lose(struct qd_daemon *d)
 {
 	if (d->fd < 0)
 		return;
-	d->io = sd_event_source_disable_unref(d->io);
-	(void)close(d->fd); /* nothing was buffered here */
-	d->fd = -1;
+	disconnect(d);
 	d->events.lost(d->events.context);
 }
 
@@ -98,7 +103,7 @@ static void connect_now(struct qd_daemon *d)
 	}
 	d->fd = fd;
 	if (!send_request(d, &subscribe, -1))
-		lose(d);
+		disconnect(d);
 }
 
 static int on_timer(sd_event_source *source, uint64_t usec, void *context)
@@ -130,6 +135,7 @@ int qd_daemon_open(sd_event *event, const char *path, const struct qd_daemon_eve
 		free(d);
 		return -QD_ERR_IO;
 	}
+	connect_now(d);
 	*out = d;
 	return 0;
 }
@@ -141,6 +147,11 @@ void qd_daemon_close(struct qd_daemon *d)
 	lose(d);
 	(void)sd_event_source_disable_unref(d->timer); /* returns NULL */
 	free(d);
+}
+
+bool qd_daemon_is_connected(const struct qd_daemon *d)
+{
+	return d->fd >= 0;
 }
 
 uint64_t qd_daemon_ask(struct qd_daemon *d, struct qd_control_request *request, int fd)

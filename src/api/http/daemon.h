@@ -26,6 +26,7 @@ struct qd_daemon_events {
 int qd_daemon_open(sd_event *event, const char *path, const struct qd_daemon_events *events,
 		   struct qd_daemon **out);
 void qd_daemon_close(struct qd_daemon *d);
+bool qd_daemon_is_connected(const struct qd_daemon *d);
 
 /* Send a request, with a text beside it (fd of qd_control_text_make(), which stays the caller's; -1: none); its id is set
  * here and returned. 0: not connected, or quorumd does not read. */

@@ -421,10 +421,10 @@ bool qd_exchange_is_roots(enum qd_exchange_kind kind)
 }
 
 /* What an operator has asked for goes on in quorumd: only the answer was not waited for. */
-void qd_exchange_give_up(struct qd_exchange *x)
+void qd_exchange_give_up(struct qd_exchange *x, bool was_asked)
 {
-	if (x->kind == QD_EXCHANGE_HANDOVER || x->kind == QD_EXCHANGE_PRIVCMD ||
-	    qd_exchange_is_roots(x->kind))
+	if (was_asked && (x->kind == QD_EXCHANGE_HANDOVER || x->kind == QD_EXCHANGE_PRIVCMD ||
+			  qd_exchange_is_roots(x->kind)))
 		qd_exchange_fail(x, MHD_HTTP_GATEWAY_TIMEOUT, "timeout",
 				 "not done in time, but still in progress: quorumctl status shows the "
 				 "result, and quorumctl why what it waits for");

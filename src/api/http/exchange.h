@@ -121,7 +121,7 @@ bool qd_exchange_is_roots(enum qd_exchange_kind kind);
 
 /* How long its answer is waited for, and the answer when that is over. */
 uint64_t qd_exchange_limit_us(enum qd_exchange_kind kind);
-void qd_exchange_give_up(struct qd_exchange *x);
+void qd_exchange_give_up(struct qd_exchange *x, bool was_asked);
 
 /* The arguments of an order: a new reference; NULL: it is no JSON. */
 json_t *qd_exchange_arguments(const struct qd_exchange *x);
