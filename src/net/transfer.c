@@ -133,6 +133,9 @@ void qd_transfer_configure(struct qd_transfer *t, const struct qd_address local[
 			close_listener(&t->listeners[i]);
 		t->config.local[i] = local[i];
 	}
+	for (uint32_t i = 0; i < QD_TRANSFER_SERVES; i++)
+		if (t->serves[i].state == QD_SERVE_IDLE)
+			qd_serve_end(&t->serves[i]);
 	open_listeners(t, now);
 }
 
@@ -227,6 +230,7 @@ void qd_transfer_close(struct qd_transfer *t)
 		qd_serve_end(&t->serves[i]);
 	for (uint32_t i = 0; i < QD_TRANSFER_FETCHES; i++)
 		qd_fetch_stop(&t->fetches[i]);
+	qd_idle_close(t);
 	free(t->memory);
 	sodium_memzero(t->keys, sizeof t->keys);
 	free(t);
@@ -317,7 +321,7 @@ void qd_transfer_cancel(struct qd_transfer *t, uint64_t id)
 
 struct qd_mono qd_transfer_deadline(const struct qd_transfer *t)
 {
-	struct qd_mono first = t->retry;
+	struct qd_mono first = qd_mono_min(t->retry, qd_idle_deadline(t));
 	for (uint32_t i = 0; i < QD_TRANSFER_SERVES; i++)
 		if (t->serves[i].state != QD_SERVE_FREE)
 			first = qd_mono_min(first, t->serves[i].deadline);
@@ -333,6 +337,7 @@ void qd_transfer_tick(struct qd_transfer *t, struct qd_mono now)
 		qd_serve_tick(&t->serves[i], now);
 	for (uint32_t i = 0; i < QD_TRANSFER_FETCHES; i++)
 		qd_fetch_tick(&t->fetches[i], now);
+	qd_idle_tick(t, now);
 	if (qd_mono_reached(now, t->retry))
 		open_listeners(t, now);
 }

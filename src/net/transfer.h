@@ -14,9 +14,9 @@
  *
  * The two stream keys (crypto_secretstream_xchacha20poly1305) are a keyed BLAKE2b of the hello and the server's random
  * value. That value is fresh, so replaying a recorded client gains nothing. Every length is known before the first of
- * its bytes is read, and one that is too large ends the connection. A connection carries one payload. An attacker
- * without the key can only hold a connection until its phase times out; when all connections are in use, the oldest
- * unauthenticated one is dropped. */
+ * its bytes is read, and one that is too large ends the connection. Another exchange may follow on it, from the
+ * hello on and with new keys. An attacker without the key can only hold a connection until its phase times out; when
+ * all connections are in use, an idle one is dropped, or else the oldest unauthenticated one. */
 #ifndef QD_NET_TRANSFER_H
 #define QD_NET_TRANSFER_H
 

@@ -7,6 +7,10 @@
 #include <netinet/tcp.h>
 #include <unistd.h>
 
+enum { REUSED_MS = 100 }; /* for the welcome on a connection that was idle: its path may be gone */
+
+static void dial(struct qd_fetch *f, struct qd_mono now);
+
 static void disconnect(struct qd_fetch *f)
 {
 	if (f->fd >= 0) {
@@ -30,6 +34,11 @@ void qd_fetch_stop(struct qd_fetch *f)
 static void end(struct qd_fetch *f, enum qd_transfer_result result)
 {
 	struct qd_transfer *t = f->t;
+	if (result == QD_TRANSFER_OK || result == QD_TRANSFER_ABSENT) {
+		qd_io_remove(&f->io);
+		qd_idle_keep(t, &f->want, f->fd);
+		f->fd = -1;
+	}
 	disconnect(f);
 	t->counters.fetched[result]++;
 	if (result == QD_TRANSFER_OK)
@@ -38,7 +47,7 @@ static void end(struct qd_fetch *f, enum qd_transfer_result result)
 	f->deadline = QD_NEVER;
 	const struct qd_transfer_done done = {
 		.id = f->id,
-		.peer = f->peer,
+		.peer = f->want.peer,
 		.result = result,
 		.asked = f->asked,
 		.body = result == QD_TRANSFER_OK ? f->body : NULL,
@@ -48,15 +57,30 @@ static void end(struct qd_fetch *f, enum qd_transfer_result result)
 	f->state = QD_FETCH_FREE;
 }
 
+/* A peer closes an idle connection when it likes, and a release before 0.4.0 does so at once. */
+static void lose(struct qd_fetch *f, enum qd_transfer_result result)
+{
+	if (!f->reused || f->asked) {
+		end(f, result);
+		return;
+	}
+	qd_io_remove(&f->io);
+	(void)close(f->fd);
+	f->fd = -1;
+	dial(f, qd_clock_now());
+}
+
 static void enter(struct qd_fetch *f, enum qd_fetch_state state)
 {
 	const struct qd_transfer_config *config = &f->t->config;
-	const bool waits = state == QD_FETCH_REPLY && f->question.request;
+	const bool waits = state == QD_FETCH_REPLY && f->want.question.request;
 	f->state = state;
 	f->in_len = 0;
 	f->deadline = qd_mono_add(qd_clock_now(), waits			   ? config->answer
 						  : state == QD_FETCH_BODY ? config->body
 									   : config->phase);
+	if (f->reused && !f->asked)
+		f->deadline = qd_mono_add(qd_clock_now(), qd_span_ms(REUSED_MS));
 }
 
 /* A message of ours, which an empty socket buffer takes whole. */
@@ -73,7 +97,7 @@ static void take_connected(struct qd_fetch *f)
 	socklen_t len = sizeof error;
 	if (getsockopt(f->fd, SOL_SOCKET, SO_ERROR, &error, &len) != 0 || error != 0 ||
 	    !send_bytes(f, f->hello, sizeof f->hello)) {
-		end(f, QD_TRANSFER_UNREACHABLE);
+		lose(f, QD_TRANSFER_UNREACHABLE);
 		return;
 	}
 	enter(f, QD_FETCH_WELCOME);
@@ -89,7 +113,7 @@ static void take_welcome(struct qd_fetch *f)
 		end(f, result);
 		return;
 	}
-	qd_transfer_ask_encode(&f->streams, &f->question, ask);
+	qd_transfer_ask_encode(&f->streams, &f->want.question, ask);
 	f->asked = true;
 	if (!send_bytes(f, ask, sizeof ask)) {
 		end(f, QD_TRANSFER_CLOSED);
@@ -103,7 +127,8 @@ static void finish(struct qd_fetch *f)
 	uint8_t digest[QD_DIGEST_BYTES];
 	const int status = crypto_generichash_final(&f->hash, digest, sizeof digest);
 	qd_assert(status == 0);
-	const bool good = f->question.request || memcmp(digest, f->question.digest, sizeof digest) == 0;
+	const bool good =
+		f->want.question.request || memcmp(digest, f->want.question.digest, sizeof digest) == 0;
 	end(f, good ? QD_TRANSFER_OK : QD_TRANSFER_DIGEST);
 }
 
@@ -201,7 +226,7 @@ static bool pull(struct qd_fetch *f)
 	if (n < 0 && errno == EAGAIN)
 		return false;
 	if (n <= 0) {
-		end(f, QD_TRANSFER_CLOSED);
+		lose(f, QD_TRANSFER_CLOSED);
 		return false;
 	}
 	f->in_len += (size_t)n;
@@ -226,34 +251,47 @@ static void on_ready(void *context, int fd, uint32_t events)
 
 /* ------------------------------------------------ from outside */
 
-static int connect_to(struct qd_fetch *f, const struct qd_transfer_want *want)
+/* The descriptor, or -1. */
+static int connect_to(const struct qd_transfer_want *want, uint16_t port)
 {
 	struct sockaddr_storage own, peer;
 	const int one = 1;
 	const socklen_t own_len = qd_address_to_sock(&want->from, NULL, 0, &own);
 	const char *scope = want->from.scope[0] != '\0' ? want->from.scope : NULL;
-	const socklen_t peer_len = qd_address_to_sock(&want->to, scope, f->t->config.port, &peer);
+	const socklen_t peer_len = qd_address_to_sock(&want->to, scope, port, &peer);
 	if (peer_len == 0 || (own_len == 0 && want->from.family != AF_UNSPEC))
-		return -ENODEV;
+		return -1;
 	const int fd = socket(peer.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	if (fd < 0)
-		return -errno;
+		return -1;
 	/* Neither is needed for anything but speed and ports. */
 	(void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
 	(void)setsockopt(fd, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &one, sizeof one);
 	qd_transfer_segments(fd, peer.ss_family);
-	int rc = 0;
 	if ((own_len != 0 && bind(fd, (const struct sockaddr *)&own, own_len) != 0) ||
-	    (connect(fd, (const struct sockaddr *)&peer, peer_len) != 0 && errno != EINPROGRESS))
-		rc = -errno;
-	f->io = (struct qd_io){.fn = on_ready, .context = f};
-	if (rc == 0)
-		rc = qd_io_add(f->t->loop, &f->io, fd, EPOLLOUT);
-	if (rc == 0)
-		f->fd = fd;
-	else
+	    (connect(fd, (const struct sockaddr *)&peer, peer_len) != 0 && errno != EINPROGRESS)) {
 		(void)close(fd);
-	return rc;
+		return -1;
+	}
+	return fd;
+}
+
+static void dial(struct qd_fetch *f, struct qd_mono now)
+{
+	const int idle = qd_idle_take(f->t, &f->want);
+	const int fd = idle >= 0 ? idle : connect_to(&f->want, f->t->config.port);
+	f->reused = false;
+	f->io = (struct qd_io){.fn = on_ready, .context = f};
+	if (fd >= 0 && qd_io_add(f->t->loop, &f->io, fd, EPOLLOUT) == 0) {
+		f->fd = fd;
+		f->reused = idle >= 0;
+		enter(f, QD_FETCH_CONNECT);
+		return;
+	}
+	if (fd >= 0)
+		(void)close(fd);
+	f->state = QD_FETCH_FAILED;
+	f->deadline = now;
 }
 
 void qd_fetch_begin(struct qd_fetch *f, const struct qd_transfer_want *want, struct qd_mono now)
@@ -263,20 +301,15 @@ void qd_fetch_begin(struct qd_fetch *f, const struct qd_transfer_want *want, str
 	const struct qd_transfer_hello h = {
 		.from = t->config.node_id, .to = want->peer, .key_number = key->number};
 	f->id = ++t->last_number;
-	f->peer = want->peer;
-	f->question = want->question;
+	f->want = *want;
 	f->asked = false;
 	memcpy(f->key, key->key, sizeof f->key);
 	qd_transfer_hello_encode(&h, f->hello);
-	enter(f, QD_FETCH_CONNECT);
-	if (connect_to(f, want) < 0) {
-		f->state = QD_FETCH_FAILED;
-		f->deadline = now;
-	}
+	dial(f, now);
 }
 
 void qd_fetch_tick(struct qd_fetch *f, struct qd_mono now)
 {
 	if (f->state != QD_FETCH_FREE && qd_mono_reached(now, f->deadline))
-		end(f, f->state == QD_FETCH_FAILED ? QD_TRANSFER_UNREACHABLE : QD_TRANSFER_TIMEOUT);
+		lose(f, f->state == QD_FETCH_FAILED ? QD_TRANSFER_UNREACHABLE : QD_TRANSFER_TIMEOUT);
 }

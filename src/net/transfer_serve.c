@@ -17,7 +17,7 @@ void qd_serve_end(struct qd_serve *s)
 
 static void end_and_count(struct qd_serve *s, uint64_t *counter)
 {
-	(*counter)++;
+	*counter += s->state != QD_SERVE_IDLE; /* that one has had its answer */
 	qd_serve_end(s);
 }
 
@@ -50,12 +50,12 @@ static bool next_chunk(struct qd_serve *s)
 static void finish(struct qd_serve *s)
 {
 	struct qd_transfer_counters *c = &s->t->counters;
-	if (!s->has_body) {
-		end_and_count(s, &c->absent);
-		return;
-	}
+	c->absent += !s->has_body;
+	c->served += s->has_body;
 	c->served_bytes += s->body_sent;
-	end_and_count(s, &c->served);
+	sodium_memzero(&s->streams, sizeof s->streams);
+	enter(s, QD_SERVE_IDLE, s->t->config.phase);
+	qd_io_set(&s->io, EPOLLIN);
 }
 
 /* Sends what is buffered, and as many chunks as one step of the loop allows. The welcome fits into an empty socket
@@ -165,13 +165,17 @@ static void take_ask(struct qd_serve *s)
 /* Read no more than the message that is due. */
 static void pull(struct qd_serve *s)
 {
-	const size_t want = s->state == QD_SERVE_HELLO ? QD_TRANSFER_HELLO_BYTES : QD_TRANSFER_ASK_BYTES;
+	const size_t want = s->state == QD_SERVE_ASK ? QD_TRANSFER_ASK_BYTES : QD_TRANSFER_HELLO_BYTES;
 	const ssize_t n = recv(s->fd, s->in + s->in_len, want - s->in_len, 0);
 	if (n < 0 && errno == EAGAIN)
 		return;
 	if (n <= 0) {
 		end_and_count(s, &s->t->counters.cut);
 		return;
+	}
+	if (s->state == QD_SERVE_IDLE) {
+		s->number = ++s->t->last_number;
+		enter(s, QD_SERVE_HELLO, s->t->config.phase);
 	}
 	s->in_len += (size_t)n;
 	if (s->in_len < want)
@@ -192,27 +196,30 @@ static void on_ready(void *context, int fd, uint32_t events)
 	}
 	if (s->state == QD_SERVE_SEND || (events & EPOLLOUT) != 0)
 		push(s); /* an error of the connection comes out here */
-	if ((s->state == QD_SERVE_HELLO || s->state == QD_SERVE_ASK) && (events & ~(uint32_t)EPOLLOUT) != 0)
+	if (s->state != QD_SERVE_FREE && s->state != QD_SERVE_SEND && (events & ~(uint32_t)EPOLLOUT) != 0)
 		pull(s);
 }
 
 /* ------------------------------------------------ from outside */
 
-/* A free one, or the oldest that has proved nothing. NULL: all are of peers. */
+/* A free one, an idle one, or the oldest that has proved nothing. NULL: all are of peers. */
 static struct qd_serve *find_free(struct qd_transfer *t)
 {
-	struct qd_serve *oldest = NULL;
+	struct qd_serve *idle = NULL, *oldest = NULL;
 	for (uint32_t i = 0; i < QD_TRANSFER_SERVES; i++) {
 		struct qd_serve *s = &t->serves[i];
 		if (s->state == QD_SERVE_FREE)
 			return s;
+		if (s->state == QD_SERVE_IDLE)
+			idle = s;
 		if (s->state != QD_SERVE_SEND && s->state != QD_SERVE_WAIT &&
 		    (oldest == NULL || s->number < oldest->number))
 			oldest = s;
 	}
-	if (oldest != NULL)
-		end_and_count(oldest, &t->counters.evicted);
-	return oldest;
+	struct qd_serve *victim = idle != NULL ? idle : oldest;
+	if (victim != NULL)
+		end_and_count(victim, &t->counters.evicted);
+	return victim;
 }
 
 void qd_serve_begin(struct qd_transfer *t, int fd, struct qd_mono now)

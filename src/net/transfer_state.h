@@ -16,8 +16,8 @@ _Static_assert((int)QD_TRANSFER_IN_MAX >= (int)QD_TRANSFER_HELLO_BYTES, "a hello
 
 /* An asker's connection.
  *
- *   FREE -> HELLO -> ASK -> SEND -> FREE      and from each of them to FREE
- *                     \-> WAIT -> SEND          a request, until it is answered
+ *   FREE -> HELLO -> ASK -> SEND -> IDLE -> HELLO      and from each of them to FREE
+ *                     \-> WAIT -> SEND                   a request, until it is answered
  */
 enum qd_serve_state {
 	QD_SERVE_FREE = 0,
@@ -25,6 +25,7 @@ enum qd_serve_state {
 	QD_SERVE_ASK,	/* welcomed; its question comes */
 	QD_SERVE_WAIT,	/* it has the key; what it asked for is being done */
 	QD_SERVE_SEND,	/* it has the key; reply and chunks go */
+	QD_SERVE_IDLE,	/* it is answered, and may begin again with a hello */
 	QD_SERVE_STATE_COUNT,
 };
 
@@ -70,9 +71,9 @@ struct qd_fetch {
 	struct qd_io io;
 	int fd;
 	uint64_t id;
-	uint32_t peer;
-	struct qd_transfer_question question;
-	bool asked; /* the question was sent */
+	struct qd_transfer_want want;
+	bool reused; /* the connection was idle, so the peer may have closed it */
+	bool asked;  /* the question was sent */
 	struct qd_mono deadline;
 	uint8_t key[QD_TRANSFER_KEY_BYTES];
 	uint8_t hello[QD_TRANSFER_HELLO_BYTES];
@@ -83,6 +84,12 @@ struct qd_fetch {
 	size_t body_len;
 	size_t body_got;
 	uint8_t *body; /* body_max_bytes, of the transfer */
+};
+
+struct qd_idle {
+	int fd;
+	struct qd_address from, to;
+	struct qd_mono until;
 };
 
 struct qd_listener {
@@ -122,6 +129,8 @@ struct qd_transfer {
 	struct qd_body bodies[QD_TRANSFER_BODIES];
 	struct qd_serve serves[QD_TRANSFER_SERVES];
 	struct qd_fetch fetches[QD_TRANSFER_FETCHES];
+	uint64_t idle_peers;
+	struct qd_idle idle[QD_NODES_MAX + 1]; /* by id, of those */
 };
 
 /* transfer.c: limits the segment size before a socket listens or connects. Interfaces may allow longer packets than
@@ -139,5 +148,12 @@ void qd_serve_tick(struct qd_serve *s, struct qd_mono now);
 void qd_fetch_begin(struct qd_fetch *f, const struct qd_transfer_want *want, struct qd_mono now);
 void qd_fetch_stop(struct qd_fetch *f); /* without calling done(); harmless when free */
 void qd_fetch_tick(struct qd_fetch *f, struct qd_mono now);
+
+/* transfer_idle.c */
+void qd_idle_keep(struct qd_transfer *t, const struct qd_transfer_want *want, int fd); /* takes fd */
+int qd_idle_take(struct qd_transfer *t, const struct qd_transfer_want *want);	       /* -1: there is none */
+void qd_idle_close(struct qd_transfer *t);
+void qd_idle_tick(struct qd_transfer *t, struct qd_mono now);
+struct qd_mono qd_idle_deadline(const struct qd_transfer *t);
 
 #endif

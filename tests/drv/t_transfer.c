@@ -117,12 +117,14 @@ static void a_recorded_asker_gets_nothing(void)
 	make_hello(hello);
 	CHECK(greet(fd, hello, tr_key.key, &s, ask));
 	tr_write_all(fd, ask, sizeof ask);
-	CHECK(tr_read_all(fd, reply, sizeof reply) && tr_is_closed(fd) && tr_served()->served == 1);
-	fd = dial(0);
-	tr_write_all(fd, hello, sizeof hello);
-	tr_write_all(fd, ask, sizeof ask);
-	CHECK(tr_read_all(fd, welcome, sizeof welcome) && tr_is_closed(fd));
-	CHECK(tr_served()->served == 1 && tr_served()->forged == 1);
+	CHECK(tr_read_all(fd, reply, sizeof reply) && tr_served()->served == 1);
+	for (uint64_t replay = 1; replay <= 2; replay++) { /* on that connection, and on a new one */
+		fd = replay == 1 ? fd : dial(0);
+		tr_write_all(fd, hello, sizeof hello);
+		tr_write_all(fd, ask, sizeof ask);
+		CHECK(tr_read_all(fd, welcome, sizeof welcome) && tr_is_closed(fd));
+		CHECK(tr_served()->served == 1 && tr_served()->forged == replay);
+	}
 	tr_end();
 }
 
@@ -273,6 +275,20 @@ static void no_descriptors_is_no_end(void)
 
 /* ------------------------------------------------ good ones */
 
+/* First B's time for it runs out, then A's. */
+static void an_idle_connection_is_used_again_or_replaced(void)
+{
+	tr_begin();
+	CHECK(tr_fetches(10) && tr_fetches(100000) && tr_fetches(0) && tr_served()->accepted == 1);
+	qd_transfer_tick(tr.b.t, qd_transfer_deadline(tr.b.t));
+	CHECK(tr_fetches(10) && tr_served()->accepted == 2);
+	qd_transfer_tick(tr.a.t, qd_transfer_deadline(tr.a.t));
+	CHECK(qd_mono_is_never(qd_transfer_deadline(tr.a.t)));
+	CHECK(tr_fetches(10) && tr_served()->accepted == 3);
+	CHECK(tr_served()->served == 5 && tr_served()->cut == 0 && tr_served()->too_slow == 0);
+	tr_end();
+}
+
 static void bodies_of_every_length_come_whole(void)
 {
 	static const size_t lengths[] = {0,
@@ -345,6 +361,7 @@ static void fetches_are_limited_and_can_be_cancelled(void)
 	CHECK(tr_fetch() == 0);
 	CHECK(netns_until(&tr.loop, all_ended, NULL) && tr.a.result == QD_TRANSFER_OK);
 	tr.a.ended = 0;
+	qd_transfer_tick(tr.a.t, qd_transfer_deadline(tr.a.t)); /* no connection is idle */
 	last = tr_fetch();
 	qd_transfer_cancel(tr.a.t, last);
 	qd_transfer_cancel(tr.a.t, last + 100);
@@ -482,6 +499,8 @@ int main(int argc, char **argv)
 		{"no descriptors is no end", no_descriptors_is_no_end},
 		{"what is not here is absent", what_is_not_here_is_absent},
 		{"bodies of every length come whole", bodies_of_every_length_come_whole},
+		{"an idle connection is used again, or replaced",
+		 an_idle_connection_is_used_again_or_replaced},
 		{"slots are served side by side", slots_are_served_side_by_side},
 		{"fetches are limited and can be cancelled", fetches_are_limited_and_can_be_cancelled},
 		{"keys can be changed", keys_can_be_changed},

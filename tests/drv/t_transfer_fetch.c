@@ -346,7 +346,10 @@ static void over_ipv6_and_a_small_mtu(void)
 	netns_enter(&ns[1]);
 	qd_transfer_tick(tr.b.t, qd_transfer_deadline(tr.b.t));
 	netns_enter(NULL);
-	CHECK(tr_fetches(TR_LARGE));
+	CHECK(tr_fetch() != 0);
+	tr.fetched_at =
+		qd_mono_add(tr.fetched_at, qd_span_ms(TR_PHASE_MS - 1)); /* the idle connection is dead */
+	CHECK(tr_ended_with(QD_TRANSFER_OK, NULL) && tr.a.len == TR_LARGE);
 	tr_end();
 	netns_close(ns, 2);
 }

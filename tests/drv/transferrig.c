@@ -129,7 +129,11 @@ bool tr_ended_with(enum qd_transfer_result result, void (*move)(void))
 {
 	const bool answered = result == QD_TRANSFER_OK || result == QD_TRANSFER_ABSENT;
 	tr.stands_at = answered ? tr.fetched_at : QD_MONO_ZERO;
+	if (tr.a.ns != NULL) /* it may connect again */
+		netns_enter(tr.a.ns);
 	const bool good = netns_until(&tr.loop, has_ended, &move) && tr.a.ended == 1 && tr.a.result == result;
+	if (tr.a.ns != NULL)
+		netns_enter(NULL);
 	tr.stands_at = QD_MONO_ZERO;
 	if (!good)
 		printf("  ended %u, %s\n", tr.a.ended, qd_transfer_result_text(tr.a.result));
