@@ -351,7 +351,7 @@ fuzz: fuzz-build
 fuzz-build: deps-test deps-rest $(addprefix $B/fuzz/,$(FUZZ))
 
 ## bench: measurements, on this machine (BENCHES="takeover defender", default all)
-bench: all deps-test $(addprefix $B/$V/,$(BENCH))
+bench: all deps-test deps-bench $(addprefix $B/$V/,$(BENCH))
 	@QD_BUILD=$B/$V tests/bench/run $(BENCHES)
 
 ## conform: the model of the disk and a real target give the same answers
