@@ -344,7 +344,8 @@ static void over_ipv6_and_a_small_mtu(void)
 	netns_do(&ns[1], "ip addr add fe80::2/64 dev v nodad");
 	NEED(!qd_mono_is_never(qd_transfer_deadline(tr.b.t)));
 	netns_enter(&ns[1]);
-	qd_transfer_tick(tr.b.t, qd_transfer_deadline(tr.b.t));
+	for (int i = 0; i < 2; i++) /* for the idle connection, and for the listener */
+		qd_transfer_tick(tr.b.t, qd_transfer_deadline(tr.b.t));
 	netns_enter(NULL);
 	CHECK(tr_fetch() != 0);
 	tr.fetched_at =
