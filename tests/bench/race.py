@@ -68,7 +68,7 @@ def moves(cluster, stall_s, watch_s):
         cluster.freeze(owner, False)
     if within(watch_s, lambda: cluster.events(at)):
         cluster.serves(at)
-    return bool(cluster.events(at))
+    return bool(cluster.events(at)) or cluster.has_started(at)
 
 
 def longest_stall(cluster, takeover_s, repeats):

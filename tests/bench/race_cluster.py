@@ -137,8 +137,8 @@ class Cluster:
     def owner(self):
         return self.events(word='disk')[-1].node
 
-    def is_ready(self, since):
-        """Cheaper than a client that tries all the time."""
+    def has_started(self, since):
+        """A PostgreSQL has, and is ready. Cheaper than a client that tries all the time."""
         file = self.folder / 'data/pg/postmaster.pid'
         try:
             return file.stat().st_mtime > since and 'ready' in file.read_text()
@@ -158,7 +158,7 @@ class Cluster:
         if self.shape.service == 'trivial':
             return self.need('the service', lambda: self.events(since, 'service'))[0].at
         self.need('the disk', lambda: self.events(since, 'disk'))
-        self.need('a row', lambda: self.is_ready(since) and self.has_written(), pause=0.02)
+        self.need('a row', lambda: self.has_started(since) and self.has_written(), pause=0.02)
         return time.time()
 
     def close(self):
