@@ -1,39 +1,39 @@
 # SPDX-License-Identifier: Apache-2.0
-# In maintenance, so that no group stops or moves. The next run completes a restart that was interrupted.
-- name: Prepare the restart
-  when: "'interrupted' not in quorumd_found.is"
+- name: Ask which release runs
+  ansible.builtin.command: quorumctl status --json
+  register: quorumd_listed
+  changed_when: false
+  failed_when: quorumd_listed.stdout == ''
   check_mode: false
+  delegate_to: "{{ quorumd_members | first }}"
+  run_once: true
+
+- name: Restart in place
+  when: quorumd_in_place
   block:
-    - name: Wait until every node is up, and the cluster is healthy
-      ansible.builtin.command: quorumctl status
-      register: quorumd_status
-      until: quorumd_status.rc == 0
-      retries: "{{ quorumd_join_timeout | int // 2 }}"
-      delay: 2
+    - name: Check the machine
+      ansible.builtin.command: quorumd --check
       changed_when: false
+      when: quorumd_found.needs_restart
 
-    - name: Read the groups
-      ansible.builtin.command: quorumctl group list --json
-      register: quorumd_groups
-      changed_when: false
+    - ansible.builtin.import_tasks: healthy.yml
+      when: inventory_hostname in quorumd_members[:1]
 
-    - name: Require that no operator has begun a maintenance here
-      ansible.builtin.assert:
-        that: quorumd_groups.stdout | from_json | selectattr('maintenance', 'eq', quorumd_node) | list == []
-        fail_msg: quorumd needs a restart. Run this play again after "quorumctl maintenance off {{ quorumd_node }}".
-        quiet: true
+    - name: Restart quorumd
+      ansible.builtin.command:
+        cmd: quorumctl {{ item }}
+        removes: /etc/quorumd/quorumd.yaml # so that --check reports it
+      loop: >-
+        {{ ['cluster restart'] if quorumd_outdated | length == quorumd_configuration.nodes | length
+           else quorumd_outdated | map(attribute='node') | map('regex_replace', '^', 'node restart ') | list }}
+      register: quorumd_restarted
+      when: inventory_hostname in quorumd_members[:1] and quorumd_restarted.rc | default(0) == 0
 
-- name: Restart quorumd
-  ansible.builtin.shell:
-    cmd: |
-      set -e
-      quorumd --check
-      touch {{ quorumd_restarting }}
-      if systemctl is-active quorumd; then quorumctl maintenance on {{ quorumd_node | quote }}; fi
-      systemctl restart quorumd
-    removes: /etc/quorumd/quorumd.yaml # so that --check reports it
+    - ansible.builtin.import_tasks: joined.yml
+      when: quorumd_found.needs_restart
 
-- ansible.builtin.import_tasks: joined.yml
-
-- name: End the maintenance
-  ansible.builtin.shell: quorumctl maintenance off {{ quorumd_node | quote }} && rm {{ quorumd_restarting }}
+- name: Restart an earlier release, one node at a time
+  ansible.builtin.include_tasks: restart_earlier.yml
+  loop: "{{ quorumd_outdated | map(attribute='host') | list }}"
+  loop_control: {loop_var: quorumd_turn}
+  when: quorumd_turn == inventory_hostname and not quorumd_in_place

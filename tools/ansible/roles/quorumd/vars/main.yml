@@ -15,3 +15,8 @@ quorumd_restarting: /etc/quorumd/.ansible-restarting
 quorumd_all: "{{ ansible_play_hosts | map('extract', hostvars, 'quorumd_found') | list }}"
 quorumd_members: "{{ quorumd_all | selectattr('is', 'contains', 'quorate') | map(attribute='host') | list }}"
 quorumd_is_new: "{{ quorumd_all | selectattr('is', 'contains', 'has-run') | list == [] }}"
+quorumd_outdated: "{{ quorumd_all | selectattr('needs_restart') | list }}"
+# A release before 0.4.0 tells no version, and does not know `quorumctl node restart`.
+quorumd_in_place: >-
+  {{ (quorumd_listed.stdout | from_json).nodes | selectattr('member') | map(attribute='version', default='') | reject | list == []
+     and quorumd_all | selectattr('is', 'contains', 'interrupted') | list == [] }}
