@@ -1,11 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
-# A folder that is exported by NFS. The kernel has one NFS server: one such group in a cluster, with as many exports as needed.
-# Every node: apt install nfs-kernel-server resource-agents, and then the following. nfsdcld has the clients' records open,
-# which move with the disk: it must end with the server.
-#   mkdir -p /srv/nfs /etc/systemd/system/nfsdcld.service.d
-#   printf '%s\n' '[Unit]' 'PartOf=nfs-server.service' >/etc/systemd/system/nfsdcld.service.d/quorumd.conf
+# A folder that is exported by NFSv4. The kernel has one NFS server: one such group in a cluster, with as many exports as needed.
+# The locks of NFSv3 need ocf:heartbeat:nfsserver in place of the unit and its settings; that agent is slower.
+# Every node: apt install nfs-kernel-server resource-agents, and then the following. A client gets its locks back only if the
+# server has the same name on all nodes, and finds it in nfsdcld's records. Those move with the disk, so nfsdcld ends with the server.
 #   systemctl disable --now nfs-server nfsdcld
-# For the locks of NFSv3, nfs_ip needs a name in the DNS or in /etc/hosts.
+#   systemctl mask --now rpcbind rpcbind.socket rpc-statd rpc-statd-notify  # unless the node mounts NFSv3
+#   mkdir -p /srv/nfs /etc/nfs.conf.d /etc/systemd/system/nfsdcld.service.d /etc/systemd/system/nfs-server.service.d
+#   printf '%s\n' '[nfsd]' vers3=n lease-time=20 '[nfsdcld]' storagedir=/srv/nfs/state/nfsdcld >/etc/nfs.conf.d/cluster.conf
+#   printf '%s\n' '[Unit]' PartOf=nfs-server.service >/etc/systemd/system/nfsdcld.service.d/cluster.conf
+#   printf '%s\n' '[Service]' ExecStart= 'ExecStart=unshare --uts sh -c "hostname 10.0.0.12 && exec rpc.nfsd"' \
+#     >/etc/systemd/system/nfs-server.service.d/cluster.conf
+#   systemctl daemon-reload
+# A client: mount -t nfs4 -o hard,timeo=10,retrans=2 10.0.0.12:/srv/nfs/data /mnt
+# It then reconnects every 3 s. With the default options, TCP doubles its pause after each try, which can double the outage.
+# After a takeover, nobody can open a file until all clients are back, for at most 90 s. An idle one comes within lease-time.
 # Once, on one node: mkfs.ext4 -L nfs on the disk, and while it is mounted on /srv/nfs:
 #   mkdir /srv/nfs/state /srv/nfs/data
 groups:
@@ -14,9 +22,10 @@ groups:
       disk: {type: "ocf:quorumd:disk", parameters: {device: /dev/disk/by-id/wwn-0x6001405a1b2c3d12}}
       files: {type: "ocf:quorumd:filesystem", needs: disk, parameters: {device: LABEL=nfs, directory: /srv/nfs}}
       server:
-        type: ocf:heartbeat:nfsserver
+        type: systemd:nfs-server.service
         needs: files
-        parameters: {nfs_shared_infodir: /srv/nfs/state, nfs_ip: 10.0.0.12, nfs_server_scope: 10.0.0.12}
+        check_tcp: 127.0.0.1:2049
+        on_quorum_loss: stop  # the kernel's threads cannot be frozen
       export:
         type: ocf:heartbeat:exportfs
         needs: server
