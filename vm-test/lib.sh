@@ -56,6 +56,9 @@ says() {
 lacks() { grep -E -- "$@"; [ $? = 1 ]; }
 guest_lacks() { guest_exec "$1" "grep -E -- '$2' $3; [ \$? = 1 ]"; }
 
+# at_most NUMBER BOUND: with fractions
+at_most() { awk -v is="$1" -v most="$2" 'BEGIN { exit is == "" || is > most }'; }
+
 summary() {
   printf '%d passed, %d failed, %d skipped\n' "$VM_PASSED" "$VM_FAILED" "$VM_SKIPPED"
   [ "$VM_FAILED" = 0 ] && [ "$VM_PASSED" != 0 ]

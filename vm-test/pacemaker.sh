@@ -20,18 +20,23 @@ pcmk_resource() {
   echo "<op id='$1-probe' name='monitor' interval='0' timeout='120s'/></operations></primitive>"
 }
 
+# A case may define another.
 # shellcheck disable=SC2154  # of postgres.sh
+pcmk_group() {
+  [ $pcmk_fence = fence_scsi ] || pcmk_resource disk ocf:quorumd:disk "device=${SERVER_DISK/f722/f720}" cluster=payroll
+  pcmk_resource files ocf:heartbeat:Filesystem "device=$SERVER_DISK" directory=/srv/payroll fstype=ext4
+  pcmk_resource database ocf:heartbeat:pgsql pgctl="$IMAGE_PG_BIN/pg_ctl" psql="$IMAGE_PG_BIN/psql" \
+    pgdata=/srv/payroll/pg socketdir=/run/postgresql logfile=/tmp/postgres.log
+  pcmk_resource address ocf:heartbeat:IPaddr2 "ip=$pg_address" cidr_netmask=24
+}
+
 pcmk_configuration() {
   local own=(pcmk_monitor_action=metadata)
   [ $pcmk_fence = fence_scsi ] || own=(cluster=payroll)
   echo "<configuration><crm_config/><nodes/><resources>"
   pcmk_resource fence "stonith::$pcmk_fence" "devices=$SERVER_DISK" "pcmk_host_list=node1 node2" pcmk_reboot_action=off "${own[@]}"
   echo "<group id='payroll'>"
-  [ $pcmk_fence = fence_scsi ] || pcmk_resource disk ocf:quorumd:disk "device=${SERVER_DISK/f722/f720}" cluster=payroll
-  pcmk_resource files ocf:heartbeat:Filesystem "device=$SERVER_DISK" directory=/srv/payroll fstype=ext4
-  pcmk_resource database ocf:heartbeat:pgsql pgctl="$IMAGE_PG_BIN/pg_ctl" psql="$IMAGE_PG_BIN/psql" \
-    pgdata=/srv/payroll/pg socketdir=/run/postgresql logfile=/tmp/postgres.log
-  pcmk_resource address ocf:heartbeat:IPaddr2 "ip=$pg_address" cidr_netmask=24
+  pcmk_group
   cat <<END
 </group></resources>
 <constraints><rsc_colocation id='apart' rsc='fence' with-rsc='payroll' score='-2000'/></constraints>
@@ -68,16 +73,22 @@ pcmk_is_quiet() {
     guest_exec node1 "crm_resource --wait --timeout=30s" >/dev/null
 }
 
+pcmk_install() {
+  pcmk_corosync | install -D -m 644 /dev/stdin "$VM_RUN/overlay/install/etc/corosync/corosync.conf"
+  pcmk_configuration >"$VM_RUN/overlay/install/etc/payroll.xml"
+}
+
+pcmk_has_both() { guest_exec node1 "crm_mon -1 | grep -F 'Online: [ node1 node2 ]'" >/dev/null; }
+
 pcmk_begin() {
   local name
   servers_prepare
-  pcmk_corosync | install -D -m 644 /dev/stdin "$VM_RUN/overlay/install/etc/corosync/corosync.conf"
-  pcmk_configuration >"$VM_RUN/overlay/install/etc/payroll.xml"
+  pcmk_install
   guest_start target target state=sync
   for name in node1 node2; do server_start "$name"; done
   target_ready 90 >/dev/null
   for name in node1 node2; do guest_ready "$name" 90 && pcmk_join "$name"; done
-  need "Pacemaker has both nodes" 240 eval 'guest_exec node1 "crm_mon -1 | grep -F \"Online: [ node1 node2 ]\"" >/dev/null'
+  need "Pacemaker has both nodes" 240 pcmk_has_both
   check "it takes the configuration" guest_exec node1 "cibadmin --replace -o configuration -x /etc/payroll.xml"
   need "the database runs" 300 pcmk_find_owner
   pg_client_begin

@@ -204,7 +204,6 @@ pg_longest_gap() {
 }
 # pg_one_connection FILE SINCE
 pg_one_connection() { awk -v since="$2" '$1 > since - 1 && !($3 in seen) { seen[$3]; n++ } END { exit n != 1 }' "$1"; }
-pg_at_most() { awk -v is="$1" -v most="$2" 'BEGIN { exit is > most }'; }
 # It ignores SIGTERM, so an unmount has to wait for it.
 pg_shell_in() { guest_exec "$1" "(cd $2 && trap '' TERM && exec sleep 9999) >/dev/null 2>&1 &" >/dev/null; }
 pg_is_over() { [ "$(now_ms)" -gt "$1" ]; }

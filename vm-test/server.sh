@@ -48,6 +48,14 @@ servers_install() {
   cp "$VM_HERE/vm-init" "$VM_RUN/overlay/"
 }
 
+# servers_packages COMMIT: those of that release in /root/old, and those of `make deb` in /root/new
+servers_packages() {
+  local old home=$VM_RUN/overlay/install/root
+  old=$("$VM_TREE/tests/upgrade/released_deb.sh" "$1") || die "no packages of $1"
+  install -D -t "$home/old" "$old"/{quorumd,libquorumd0}_*.deb
+  install -D -t "$home/new" "$VM_TREE"/build/deb/{quorumd,libquorumd0}_*.deb || die "run make deb first"
+}
+
 # The target's store, with the database on LUN 2, and what the case has put into $VM_RUN/store.
 servers_store() {
   local lun=$VM_RUN/store/lun$SERVER_LUN

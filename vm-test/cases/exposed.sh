@@ -4,6 +4,8 @@
 # node1 and node2 have systemd and the product's unit, and no watchdog. node3 is the third vote, and serves NFS on the other network.
 # shellcheck source=vm-test/server.sh
 . "$VM_HERE/server.sh"
+# shellcheck source=vm-test/beats.sh
+. "$VM_HERE/beats.sh"
 # shellcheck disable=SC2034  # for guest_exec
 GUEST_EXEC_SECONDS=120
 # shellcheck disable=SC2034  # for guest_start
@@ -86,7 +88,7 @@ has_unwritten_data() {
 }
 
 boot
-nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig KILL /usr/bin/python3 -B "$VM_HERE/beats.py" record "$VM_RUN/beats" &
+beats_record
 need "node3 serves NFS" serve_nfs
 for name in node1 node2; do
   need "$name mounts it" guest_exec $name "mount -t nfs4 10.77.0.3:/ /mnt"

@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck source=vm-test/postgres.sh
 . "$VM_HERE/postgres.sh"
+# shellcheck source=vm-test/beats.sh
+. "$VM_HERE/beats.sh"
 # shellcheck disable=SC2034  # for guest_start
 GUEST_CODE_MIB=512
 install=$VM_RUN/overlay/install
@@ -47,8 +49,7 @@ echo auto >"$install/etc/postgresql/$IMAGE_POSTGRES/main/start.conf"
 printf "%s = '%s'\n" data_directory /srv/payroll/pg hba_file /srv/payroll/pg/pg_hba.conf ident_file /srv/payroll/pg/pg_ident.conf \
   external_pid_file "/run/postgresql/$IMAGE_POSTGRES-main.pid" listen_addresses '*' port 5432 jit off >"$install/etc/postgresql/$IMAGE_POSTGRES/main/postgresql.conf"
 
-nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig KILL /usr/bin/python3 -B "$VM_HERE/beats.py" \
-  record "$VM_RUN/beats" node1=10.77.0.1 node2=10.77.0.2 &
+beats_record node1=10.77.0.1 node2=10.77.0.2
 pg_begin "  plain: {preferred_owners: node1, resources: {it: {command: /usr/local/bin/beat plain, user: nobody}}}
   su: {preferred_owners: node1, resources: {it: {command: [/usr/bin/su, '-', app, -c, exec /usr/local/bin/beat su]}}}
   wrapped: {preferred_owners: node1, resources: {it: {command: /usr/local/bin/wrapper}}}

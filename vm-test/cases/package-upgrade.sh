@@ -5,8 +5,6 @@
 . "$VM_HERE/server.sh"
 # shellcheck disable=SC2034  # for guest_exec
 GUEST_EXEC_SECONDS=200
-release=19fc7e7
-old=$VM_TREE/build/released/$release-deb
 home=$VM_RUN/overlay/install/root
 nodes=(node1 node2)
 
@@ -16,16 +14,10 @@ is_healthy() { guest_exec "$1" "quorumctl status >/dev/null"; }
 # shellcheck disable=SC2016  # the guest's shell expands it
 runs_installed() { guest_exec "$1" 'cmp /proc/$(systemctl show -P MainPID quorumd)/exe /usr/sbin/quorumd'; }
 fails() { ! "$@"; }
-build_release() {
-  mkdir -p "$old/source" && git -C "$VM_TREE" archive $release | tar -x -C "$old/source" &&
-    (cd "$old/source" && dpkg-buildpackage -b -us -uc)
-}
 
-compgen -G "$old/quorumd_*.deb" >/dev/null || need "the release's package is built" build_release
 image_prepare
 servers_with_systemd
-install -D "$old"/quorumd_*.deb "$home/old.deb"
-install -D "$VM_TREE"/build/deb/quorumd_*.deb "$home/new.deb" || die "run make deb first"
+servers_packages 19fc7e7
 "$VM_TREE/build/quorumctl" keygen "$home/key" >/dev/null
 cat >"$home/quorumd.yaml" <<END
 cluster: shop
@@ -36,7 +28,7 @@ END
 for name in "${nodes[@]}"; do server_start "$name" systemd=yes net.ifnames=0; done
 for name in "${nodes[@]}"; do
   guest_ready "$name" 400
-  need "$name runs the release" guest_exec "$name" "dpkg -i /root/old.deb && mkdir -p /etc/quorumd &&
+  need "$name runs the release" guest_exec "$name" "dpkg -i /root/old/quorumd_*.deb && mkdir -p /etc/quorumd &&
     sed '1i node: $name' /root/quorumd.yaml >/etc/quorumd/quorumd.yaml && quorumctl cluster create && systemctl enable --now quorumd"
 done
 need "the cluster is healthy" wait_until 120 is_healthy node1
@@ -45,7 +37,7 @@ need "the service runs on node1" [ -n "$before" ]
 
 for name in "${nodes[@]}"; do
   need "$name: apt takes the package for an upgrade" guest_exec "$name" \
-    "quorumctl maintenance on $name && apt-get install -y /root/new.deb >/root/said && grep '^1 upgraded' /root/said"
+    "quorumctl maintenance on $name && apt-get install -y /root/new/quorumd_*.deb >/root/said && grep '^1 upgraded' /root/said"
   check "that has not restarted quorumd" fails runs_installed "$name"
   need "quorumd is restarted" guest_exec "$name" "systemctl restart quorumd"
   need "the maintenance ends" wait_until 100 guest_exec "$name" "quorumctl maintenance off $name"

@@ -1,55 +1,9 @@
 # shellcheck shell=bash
 # the templates for NFS and Samba serve a client through a move and a power cut; the nodes' only network is a bond that loses a port
 # SPDX-License-Identifier: Apache-2.0
-# node1 and node2 have systemd and the product's unit. node3 is no node: it is the client, and the name server.
-# Of the templates, the disks' names and the subnet are changed, and node1 is preferred. The case has an image of its own.
-# shellcheck source=vm-test/server.sh
-. "$VM_HERE/server.sh"
-# shellcheck disable=SC2034  # for guest_exec
-GUEST_EXEC_SECONDS=240
-IMAGE_PACKAGES+=,nfs-kernel-server,samba,smbclient,bind9-dnsutils,knot
-VM_MODS_node+=" bonding nfsd nfsv4"
-# shellcheck disable=SC2034  # for wait_until
-VM_PAUSE=3
-nodes=(node1 node2)
-root=$VM_RUN/overlay/install
-declare -A disk=([nfs]=$SERVER_DISK [share]=${SERVER_DISK/6f72$SERVER_LUN/6f723})
-
-# need TEXT COMMAND...: without it the rest has no meaning
-need() {
-  local name
-  check "$@"
-  [ "$VM_FAILED" = 0 ] && return
-  for name in "${nodes[@]}"; do guest_exec "$name" "journalctl -n 50 -o cat | cat" | sed "s/^/# $name: /"; done
-  die "$1"
-}
-
-template() { sed "s|/dev/disk/by-id/wwn-0x[0-9a-f]*|${disk[$1]}|; s/10\.0\.0\./10.77.0./g" "$VM_TREE/tools/templates/$1.yaml"; }
-
-# preparation TEMPLATE LABEL: what it says to do once
-preparation() {
-  echo "mkfs.ext4 -q -L $2 ${disk[$1]}; mount ${disk[$1]} /srv/$2"
-  template "$1" | sed -n '/^# Once/,$s/^#   //p'
-  echo "umount /srv/$2"
-}
-
-write_configuration() {
-  mkdir -p "$root"/{etc/quorumd,root}
-  "$VM_TREE/build/quorumctl" keygen "$root/etc/quorumd/filer.key" >/dev/null
-  cat >"$root/etc/quorumd/quorumd.yaml" <<END
-cluster: filer
-node: NODE
-key_file: /etc/quorumd/filer.key
-nodes:
-  node1: {id: 1, addresses: [10.77.0.1]}
-  node2: {id: 2, addresses: [10.77.0.2]}
-quorum_disk: {paths: ['iscsi://10.77.0.10/$TARGET_IQN/0'], initiator: 'iqn.2026-01.test:quorumd'}
-groups:
-$({ template nfs && template share; } | sed '/^groups:$/d; s/^  [a-z]*:$/&\n    preferred_owners: node1/')
-END
-  { preparation nfs nfs && preparation share files; } >"$root/root/once"
-  template nfs | sed -n '/^# Once/q; s/^#   //p' >"$root/root/every"
-}
+# The client is also the name server.
+# shellcheck source=vm-test/filer.sh
+. "$VM_HERE/filer.sh"
 
 write_name_server() {
   local secret
@@ -62,51 +16,14 @@ write_name_server() {
     zone: '  - domain: example.com' '    storage: /root' '    acl: writes' >"$root/root/knot.conf"
 }
 
-prepare() {
-  image_prepare
-  servers_install
-  servers_with_systemd
-  sed 's|@SBINDIR@|/usr/local/sbin|' "$VM_TREE/tools/dist/quorumd.service.in" >"$root/etc/systemd/system/quorumd.service"
-  write_configuration
-  write_name_server
-  mkdir "$VM_RUN/store"
-  truncate -s 100M "$VM_RUN"/store/lun{2,3}
-  image_file "$VM_RUN/store" 512 "$VM_RUN/target.a.store.disk"
-}
-
-# Without the services that the packages have enabled.
-boot() {
-  local name
-  target_start state=sync
-  for name in "${nodes[@]}"; do
-    server_start "$name" systemd=yes net.ifnames=0 systemd.unit=basic.target systemd.wants=vm-shell.service
-    in_ns ip link set "$name-1" master br0
-  done
-  server_start node3
-  target_ready 200 >/dev/null
-  for name in "${nodes[@]}" node3; do guest_ready "$name" 400; done
-}
-
 # Both adapters are on one switch.
 bond() {
+  in_ns ip link set "$1-1" master br0
   guest_exec "$1" "modprobe bonding max_bonds=0 && printf '%s\n' 'link add bond0 type bond mode active-backup miimon 100' \
     'address flush eth'{0,1} 'link set eth'{0,1}' '{down,'master bond0'} 'address add 10.77.0.${1#node}/24 dev bond0' \
     'link set bond0 up' | ip -batch -"
 }
 
-set_up_node() {
-  bond "$1" && server_disks "$1" && wait_until 60 guest_exec "$1" "test -e ${disk[share]}" &&
-    guest_exec "$1" "date -s @$EPOCHREALTIME && sed -i s/NODE/$1/ /etc/quorumd/quorumd.yaml && mkdir /srv/files && bash -e /root/every"
-}
-
-set_up_nodes() {
-  local first
-  set_up_node node1 &
-  first=$!
-  set_up_node node2 && wait $first
-}
-
-start_node() { guest_exec "$1" "quorumctl cluster create /etc/quorumd/quorumd.yaml && systemctl start quorumd"; }
 # are_online ASKED OWNER
 are_online() { [ "$(guest_exec "$1" "quorumctl group list | cat" | grep -cE "^(nfs|files) +online +$2")" = 2 ]; }
 both_go_to() { guest_exec "$1" "quorumctl group move nfs $1 && quorumctl group move files $1" && are_online "$1" "$1"; }
@@ -132,13 +49,15 @@ views_are_not() { [ "$(views)" != "$1" ]; }
 views_stay() { ! wait_until "$1" views_are_not "$2"; }
 port_is() { guest_exec "$1" "grep -x $2 /sys/class/net/bond0/bonding/active_slave"; }
 validate_sees_bond() {
+  in_ns ip link set "$1-1" master br0
   guest_exec node1 "quorumctl validate | cat" | tee "$VM_RUN/validate"
   grep -q 'on bond0, .*redundant' "$VM_RUN/validate" && ! grep -E 'one network|the only one' "$VM_RUN/validate"
 }
 
 begin() {
   local name
-  need "the nodes have a bond, the disks, and what the templates ask for" set_up_nodes
+  need "the nodes have a bond" on_both bond
+  need "they have the disks, and what the templates ask for" on_both set_up_node
   need "the client serves names" guest_exec node3 "ip address add 10.77.0.53/24 dev eth0 && knotd -d -c /root/knot.conf &&
     rm -f /etc/resolv.conf && echo nameserver 10.77.0.53 >/etc/resolv.conf"
   need "the disks are prepared as the templates say" guest_exec node1 \
@@ -149,8 +68,7 @@ begin() {
 
 serve() {
   need "Samba gets a user" guest_exec node1 "printf 'secret\nsecret\n' | smbpasswd -s -c /srv/files/samba/smb.conf -a root"
-  need "the client may write" guest_exec node1 "chown nobody /srv/nfs/data"
-  need "the client mounts the export" guest_exec node3 "mount -t nfs4 10.77.0.12:/srv/nfs/data /mnt"
+  need "the client mounts the export" mount_export node1
   need "it writes by NFS and by SMB" client_writes first node1
 }
 
@@ -176,18 +94,16 @@ move() {
 }
 
 cut_power() {
-  local cut
-  cut=$(now_ms)
   guest_power_cut node2
   nodes=(node1)
   need "node2 has lost power: node1 takes both" wait_until 200 are_online node1 node1
   check "the client reads from node1 by NFS what node2 had acknowledged" nfs_has second
-  note "$(seconds_since "$cut") s after the cut"
   check "and by SMB" smb_has second
   check "it writes again" client_writes third node1
 }
 
-prepare
+prepare nfs share
+write_name_server
 boot
 begin
 serve

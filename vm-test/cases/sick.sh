@@ -5,6 +5,8 @@
 # `memory` is a leak that the OOM killer ends again and again. `thrash` fills a tmpfs, so no kill helps and all programs stall.
 # shellcheck source=vm-test/server.sh
 . "$VM_HERE/server.sh"
+# shellcheck source=vm-test/beats.sh
+. "$VM_HERE/beats.sh"
 # shellcheck disable=SC2034  # for guest_exec
 GUEST_EXEC_SECONDS=60
 # shellcheck disable=SC2034  # for guest_start
@@ -217,7 +219,7 @@ sed 's|@SBINDIR@|/usr/local/sbin|' "$VM_TREE/tools/dist/quorumd.service.in" >"$r
 write_services
 write_configuration
 boot "${NODES[@]}"
-nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig KILL /usr/bin/python3 -B "$VM_HERE/beats.py" record "$VM_RUN/beats" &
+beats_record
 for name in "${NODES[@]}"; do need "$name starts" start "$name" "quorumctl cluster create"; done
 for mishap in ${MISHAPS:-forks memory thrash hang failure}; do
   SICK_S=${LASTS_S[$mishap]}

@@ -72,7 +72,7 @@ for round in $series; do
   gap=$(pg_longest_gap "${rows[$survivor]}" "$cut")
   check "$survivor is not reset" pg_is_up "$survivor"
   check "its client has kept its connection" pg_one_connection "${rows[$survivor]}" "$cut"
-  check "and has waited for $gap s at most" pg_at_most "$gap" 2
+  check "and has waited for $gap s at most" at_most "$gap" 2
   check "its lease has never ended" guest_lacks "$survivor" 'lease is over' /tmp/quorumd.log
   series_row "$round" "$victim" $role "$gap" "$(pg_longest_gap "${rows[$victim]}" "$cut")"
 done

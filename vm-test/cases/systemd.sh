@@ -28,7 +28,7 @@ survive() {
   check "the group is on node1" test "$pg_owner" = node1
   check "it is the same PostgreSQL" test "$(pg_server node1)" = "$server"
   check "and the same process of the unit" unit_has node1 MainPID "$clock"
-  check "the client has waited for $gap s at most" pg_at_most "$gap" 2
+  check "the client has waited for $gap s at most" at_most "$gap" 2
 }
 
 # As dpkg does it: new files are renamed over those in use, between the package's scripts.
@@ -66,7 +66,7 @@ check "the old programs run on" runs_old_programs
 survive "quorumd is told to make way for the new one" "systemctl kill --kill-who=main --signal=USR2 quorumd"
 check "no old program runs any more" runs_new_programs
 gap=$(pg_longest_gap "$VM_RUN/rows" "$installed")
-check "in the whole upgrade the client has waited for $gap s at most" pg_at_most "$gap" 2
+check "in the whole upgrade the client has waited for $gap s at most" at_most "$gap" 2
 
 guest_pause target
 links_apart on "${pg_nodes[@]}"

@@ -4,6 +4,8 @@
 # Each group is a disk, Filesystem, IPaddr2 and Debian's agent of the server, with what the import of Pacemaker sets.
 # shellcheck source=vm-test/postgres.sh
 . "$VM_HERE/postgres.sh"
+# shellcheck source=vm-test/beats.sh
+. "$VM_HERE/beats.sh"
 # shellcheck source=vm-test/series.sh
 . "$VM_HERE/series.sh"
 IMAGE_PACKAGES+=$IMAGE_SERVICES
@@ -96,8 +98,7 @@ pg_start_quorumd='systemctl start dbus systemd-logind quorumd'
 pg_at_boot="mkdir -p /srv/payroll /srv/shop; install -d -o mysql /var/log/mysql; udevadm wait $shop_disk"
 for unit in mariadb.{service,socket} mariadb-extra.socket; do ln -s /dev/null "$VM_RUN/overlay/install/etc/systemd/system/$unit"; done
 make_shop_disk
-nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig KILL /usr/bin/python3 -B "$VM_HERE/beats.py" \
-  record "$VM_RUN/beats" node{1=10.77.0.1,2=10.77.0.2}{,:3306} &
+beats_record node{1=10.77.0.1,2=10.77.0.2}{,:3306}
 pg_begin ""
 need "both run on node1" 240 both_run_on node1
 # shellcheck disable=SC2016  # the guest's shell expands it
