@@ -78,8 +78,9 @@ boot() {
   for name in "${nodes[@]}" node3; do guest_ready "$name" 400; done
 }
 
+# The bus first, as at a whole boot: it drops a systemd that is too busy to finish its login.
 set_up_node() {
-  server_disks "$1" && wait_until 60 guest_exec "$1" "test -e ${disk[share]}" &&
+  guest_exec "$1" "systemctl start dbus" && server_disks "$1" && wait_until 60 guest_exec "$1" "test -e ${disk[share]}" &&
     guest_exec "$1" "date -s @$EPOCHREALTIME && sed -i s/NODE/$1/ /etc/quorumd/quorumd.yaml && mkdir /srv/files && bash -e /root/every"
 }
 
@@ -91,7 +92,7 @@ on_both() {
   "$1" node2 && wait $first
 }
 
-start_node() { guest_exec "$1" "quorumctl cluster create /etc/quorumd/quorumd.yaml && systemctl start dbus quorumd"; }
+start_node() { guest_exec "$1" "quorumctl cluster create /etc/quorumd/quorumd.yaml && systemctl start quorumd"; }
 
 # mount_export OWNER: with the template's command
 mount_export() {

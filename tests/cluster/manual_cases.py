@@ -229,7 +229,7 @@ def maintenance(rig, _):
     page.until('maintenance off')
     need(before != by_hand == servers(rig), 'the nginx that was started by hand is not adopted')
 
-    page.until('quorumctl version')
+    page.until('--signal=USR2')
     wait_for(lambda: beta.find_line('adopted'), LIMIT_MS, 'the adoption')
     wait_healthy(rig, *NAMES[:3])
     need(servers(rig) == by_hand, 'USR2 has restarted nginx')
