@@ -137,11 +137,11 @@ static void repeats_only_a_fetch(void)
 	qd_rpc_ask(&seen.call, qd_set_of(2), REQUEST, NULL);
 	run_until(&seen.ended_count, 1);
 	UNIT_OK(seen.answers[0].data == NULL && seen.answers[0].was_sent);
-	UNIT_EQUAL(served->accepted, 1);
+	UNIT_EQUAL(served->absent, 1);
 	qd_rpc_fetch(&seen.call, qd_set_of(2), peers[3].digest);
 	run_until(&seen.ended_count, 2);
 	UNIT_OK(seen.answer_count == 2 && seen.answers[1].data == NULL);
-	UNIT_EQUAL(served->accepted, 1 + NETWORKS);
+	UNIT_EQUAL(served->absent, 1 + NETWORKS);
 }
 
 static void fails_when_not_heard(void)

@@ -84,7 +84,6 @@ for name in "${pg_nodes[@]}"; do
   guest_exec "$name" "journalctl -u quorumd -o cat --cursor-file /run/seen | cat - /tmp/quorumd.log" >"$VM_RUN/journal"
   check "$name: systemd has started it again" grep Started "$VM_RUN/journal"
   check "and no failure is logged" lacks 'Failed|FAILURE|TEMPFAIL|quorumd error|^<[0-3]>' "$VM_RUN/journal"
-  grep -v '^<5>' "$VM_RUN/journal" | sed 's/^/#   /'
 done
 check "the database still moves" guest_exec node3 "quorumctl group move payroll node2"
 need "and the client goes on" 60 pg_rows_since "$EPOCHREALTIME"

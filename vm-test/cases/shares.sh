@@ -49,7 +49,6 @@ views_are_not() { [ "$(views)" != "$1" ]; }
 views_stay() { ! wait_until "$1" views_are_not "$2"; }
 port_is() { guest_exec "$1" "grep -x $2 /sys/class/net/bond0/bonding/active_slave"; }
 validate_sees_bond() {
-  in_ns ip link set "$1-1" master br0
   guest_exec node1 "quorumctl validate | cat" | tee "$VM_RUN/validate"
   grep -q 'on bond0, .*redundant' "$VM_RUN/validate" && ! grep -E 'one network|the only one' "$VM_RUN/validate"
 }
