@@ -177,6 +177,7 @@ $(call module,helpers/agent,ocf)
 $(call module,helpers/check,base)
 $(call module,helpers/guard,os)
 $(call module,helpers/path,agents/disk)
+$(call module,helpers/reexec,os)
 $(call module,runner,control agents/address)
 $(call module,helpers/hold,runner)
 $(call module,helpers/spare,runner)
@@ -192,7 +193,7 @@ LIBS_tests := -liscsi -lcunit -ljansson -lcurl -lpthread
 
 # program:module
 PROGRAM_MODULES := quorumd:daemon quorum-runner:runner quorum-api:api quorumctl:tools/quorumctl quorum-witnessd:witness \
-	$(foreach h,agent check guard hold path spare,quorum-$h:helpers/$h) $(foreach a,address disk filesystem,quorum-$a:agents/$a)
+	$(foreach h,agent check guard hold path reexec spare,quorum-$h:helpers/$h) $(foreach a,address disk filesystem,quorum-$a:agents/$a)
 # ocf:quorumd:NAME is the script src/agents/NAME, or the program quorum-NAME. build/ocf is an OCF_ROOT with them.
 AGENTS := dns
 C_AGENTS := address disk filesystem
@@ -397,7 +398,7 @@ install: shipped
 	put 755 '$(BINDIR)' $(addprefix $B/$V/,$(filter quorumctl,$(PROGRAMS))); \
 	install -D -m 644 tools/dist/quorumctl.bash "$$D$(PREFIX)/share/bash-completion/completions/quorumctl"; \
 	put 644 '$(PREFIX)/share/zsh/site-functions' tools/dist/_quorumctl; \
-	put 755 '$(LIBEXECDIR)' $(addprefix $B/$V/,$(filter quorum-runner quorum-agent quorum-check quorum-path quorum-hold quorum-guard quorum-spare quorum-api,$(PROGRAMS))); \
+	put 755 '$(LIBEXECDIR)' $(addprefix $B/$V/,$(filter quorum-runner quorum-agent quorum-check quorum-path quorum-hold quorum-guard quorum-reexec quorum-spare quorum-api,$(PROGRAMS))); \
 	$(foreach a,$(AGENTS),fill src/agents/$a '$(OCFDIR)/resource.d/quorumd' $a; \
 	  chmod 755 "$$D$(OCFDIR)/resource.d/quorumd/$a";) \
 	$(foreach a,$(C_AGENTS),install -D -m 755 $B/$V/quorum-$a "$$D$(OCFDIR)/resource.d/quorumd/$a";) \

@@ -118,7 +118,7 @@ static void drop_privileges(void)
 		warn_errno("prctl", "secrets may end in a core dump");
 }
 
-static int run_shell(const char *file, bool join_only)
+static int run_shell(const char *file, bool join_only, struct qd_reexec reexec)
 {
 	char runner[QD_PROGRAM_BYTES], api[QD_PROGRAM_BYTES];
 	struct qd_shell *shell = NULL;
@@ -133,6 +133,7 @@ static int run_shell(const char *file, bool join_only)
 		.runner_program = runner,
 		.api_program = api,
 		.join_only = join_only,
+		.reexec = reexec,
 	};
 	int rc = qd_shell_open(&options, &shell);
 	explicit_bzero(&conf.chap, sizeof conf.chap);
@@ -145,10 +146,11 @@ static int run_shell(const char *file, bool join_only)
 	return rc;
 }
 
-static int run(const char *file, bool join_only)
+static int run(const char *program, const char *file, bool join_only)
 {
 	struct qd_instance_lock lock;
 	char why[QD_INSTANCE_LOCK_WHY_MAX];
+	const struct qd_reexec reexec = qd_reexec_start(program, file);
 	/* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread so far */
 	qd_backoff_start(getenv("RUNTIME_DIRECTORY"));
 	raise_priority();
@@ -167,7 +169,7 @@ static int run(const char *file, bool join_only)
 	if (why[0] != '\0')
 		qd_shell_log(rc == 0 ? QD_LEVEL_WARNING : QD_LEVEL_ERROR, "%s", why);
 	if (rc == 0)
-		rc = run_shell(file, join_only);
+		rc = run_shell(file, join_only, reexec);
 	qd_instance_lock_release(&lock);
 	return rc;
 }
@@ -235,5 +237,5 @@ int main(int argc, char **argv)
 		(void)fprintf(stderr, "quorumd: --online: needs --check\n%s", USAGE);
 		return exit_status(-QD_ERR_USAGE);
 	}
-	return exit_status(checks ? check(file, online) : run(file, join_only));
+	return exit_status(checks ? check(file, online) : run(argv[0], file, join_only));
 }

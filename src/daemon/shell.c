@@ -218,6 +218,15 @@ static int give_up(void)
 	return -QD_ERR_IO;
 }
 
+/* The status is a failure, so that systemd starts the next quorumd unless it has a new main process. */
+static int leave_groups(const struct qd_shell *s)
+{
+	if (s->replied_by.ns != 0 && !qd_reexec_hand_over(&s->reexec))
+		qd_shell_log(QD_LEVEL_WARNING,
+			     "quorum-reexec does not take over: the restart is left to systemd");
+	return -QD_ERR_IO;
+}
+
 int qd_shell_run(struct qd_shell *s)
 {
 	if (s->off) /* ended before it had begun */
@@ -234,7 +243,7 @@ int qd_shell_run(struct qd_shell *s)
 						  s->replied_by)
 				    : QD_NEVER;
 		if (s->restarts && qd_mono_reached(qd_clock_now(), restart_at))
-			return s->replied_by.ns != 0 ? -QD_ERR_STALE : -QD_ERR_IO; /* status 75 or 74 */
+			return leave_groups(s);
 		if (is_useless(s))
 			return give_up();
 		if (s->shutting_down && s->node.arbiter.state == QD_ARB_RESET &&
@@ -439,6 +448,7 @@ int qd_shell_open(const struct qd_shell_options *options, struct qd_shell **out)
 	s->conf_file = options->conf_file;
 	s->api_program = options->api_program;
 	s->join_only = options->join_only;
+	s->reexec = options->reexec;
 	s->runner.fd = -1;
 	s->now = qd_clock_now();
 	const int rc =

@@ -5,6 +5,7 @@
 #define QD_DAEMON_SHELL_H
 
 #include "conf/conf.h"
+#include "os/systemd/reexec.h"
 
 struct qd_shell;
 
@@ -14,6 +15,7 @@ struct qd_shell_options {
 	const char *runner_program; /* "": none */
 	const char *api_program;    /* handed to the runner; "": none */
 	bool join_only;		    /* this start may only join an existing membership */
+	struct qd_reexec reexec;
 };
 
 /* Resolve names, take an incarnation, start the runner, open control socket, loop and paths. 0 or a negative

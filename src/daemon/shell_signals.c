@@ -3,7 +3,6 @@
 #include "daemon/shell_state.h"
 
 #include <signal.h>
-#include <stdlib.h>
 #include <systemd/sd-daemon.h>
 
 enum { REPLY_MS = 100 }; /* for the reply to an order that ends this process */
@@ -17,6 +16,7 @@ static void on_terminate(void *context, int number)
 	s->shutting_down = true;
 	s->restarts = false; /* it may have been waiting */
 	s->shutdown_at = qd_clock_now();
+	qd_reexec_dismiss(&s->reexec);
 	qd_shell_notify_stopping(s);
 	qd_shell_post(s, &(struct qd_event){.kind = QD_EVENT_SHUTDOWN});
 }
@@ -54,18 +54,24 @@ static void on_restart(void *context, int number)
 
 struct qd_control_reply qd_shell_restart_by_order(struct qd_shell *s)
 {
-	/* NOLINTNEXTLINE(concurrency-mt-unsafe): nobody sets variables */
-	const bool is_supervised = getenv("INVOCATION_ID") != NULL;
 	if (!s->conf.has_groups || s->runner.fd < 0)
 		return (struct qd_control_reply){
 			QD_REPLY_FAILED,
 			"a restart in place needs the setting groups: use systemctl restart quorumd there"};
-	if (!is_supervised)
+	if (s->shutting_down)
+		return (struct qd_control_reply){QD_REPLY_FAILED, "quorumd is shutting down there"};
+	if (s->node.cluster.prevented)
+		return (struct qd_control_reply){
+			QD_REPLY_FAILED,
+			"quorumd was started with --prevent-quorum there, and has not joined yet"};
+	if (s->reexec.pid == 0)
 		return (struct qd_control_reply){
 			QD_REPLY_FAILED,
 			"quorumd does not run under systemd there, so nothing would start it again"};
-	if (s->shutting_down)
-		return (struct qd_control_reply){QD_REPLY_FAILED, "quorumd is shutting down there"};
+	if (!qd_reexec_is_ready(&s->reexec))
+		return (struct qd_control_reply){QD_REPLY_FAILED,
+						 "quorum-reexec has ended there: use systemctl kill "
+						 "--kill-whom=main --signal=USR2 quorumd"};
 	on_restart(s, SIGUSR2);
 	s->replied_by = qd_mono_add(qd_clock_now(), qd_span_ms(REPLY_MS));
 	return (struct qd_control_reply){.reply = QD_REPLY_DONE};

@@ -13,6 +13,7 @@
 #include "daemon/peers/shell_net.h"
 #include "daemon/shell_groups.h"
 #include "daemon/shell_log.h"
+#include "os/systemd/reexec.h"
 #include "scsi/paths.h"
 #include "scsi/stamper.h"
 #include "store/incarnation.h"
@@ -47,6 +48,7 @@ struct qd_shell {
 		replied_by; /* a restart that was ordered waits until its reply has left; 0: it was a signal */
 	bool restarts;	    /* it leaves the groups to the next start */
 	struct qd_restart restart;
+	struct qd_reexec reexec;
 	bool runner_lost;
 
 	struct qd_runner_link runner;

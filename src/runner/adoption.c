@@ -375,8 +375,8 @@ bool qd_adoption_poll(struct qd_adoption *s, struct qd_mono now)
 	    s->peer >= 0)
 		withdraw(s);
 	if (awaits_next(s) && !s->said_lost)
-		qd_log_line(QD_LEVEL_WARNING, "quorumd is gone: the groups run on to the end of the lease, "
-					      "for the next one to adopt");
+		qd_log_line(QD_LEVEL_NOTICE, "quorumd is gone: the groups run on to the end of the lease, "
+					     "for the next one to adopt");
 	s->said_lost = r->lost;
 	if (qd_mono_reached(now, s->poll_at) && (has_to_ask(s) || awaits_next(s))) {
 		s->poll_at = qd_mono_add(now, qd_span_ms(POLL_MS));

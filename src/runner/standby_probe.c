@@ -5,7 +5,7 @@
 #include "os/loop.h"
 #include "os/owned_file.h"
 #include "os/secret_file.h"
-#include "os/systemd_unit.h"
+#include "os/systemd/unit.h"
 #include "ocf/meta.h"
 #include "runner/process/process.h"
 #include "runner/standby_probe_agent.h"

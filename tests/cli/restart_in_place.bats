@@ -58,19 +58,21 @@ adopted() {
   for n in 1 2 3; do tgt_wait 10 past_is_kept $n; done
 }
 
-# supervise NODE: as systemd would
+# supervise NODE [OPTION]: as systemd would
 supervise() {
-  (
-    until INVOCATION_ID=1 build/quorumd --config "$T/n$1/conf.yaml" || [ $? != 75 ]; do :; done
-  ) >>"$T/n$1/log" 2>&1 3>&- &
+  python3 -IS tests/cluster/supervise.py build/quorumd --config "$T/n$1/conf.yaml" "${@:2}" >>"$T/n$1/log" 2>&1 3>&- &
 }
 
 daemon_of() {
   pgrep -f "^build/quorumd --config $T/n$1/conf.yaml"
 }
 
+reexec_of() {
+  pgrep -f "quorum-reexec build/quorumd --config $T/n$1/conf.yaml"
+}
+
 has_ended() {
-  ! daemon_of '[23]'
+  ! daemon_of '[23]' && ! reexec_of '[23]'
 }
 
 @test "cluster restart goes from node to node, disturbs no group, and stops at a node that nothing would start again" {
@@ -80,15 +82,18 @@ has_ended() {
   tgt_wait 30 sees 1 3
   { ctl 1 config show && cat "$T/groups"; } | ctl 1 config apply - --yes
   for group in web:beta db:alpha; do tgt_wait 30 is 1 "${group%:*}" "online on ${group#*:}"; done
-  before=$(daemon_of 2)
+  next=$(reexec_of 2)
   inode=$(stat -c %i.%Z "$T/runs.web.web.beta")
+  for n in 1 2 3; do wc -c <"$T/n$n/log" >"$T/n$n/seen"; done
   run -0 ctl 2 node restart --json
   [[ $output == *'"name": "beta"'* ]]
-  [ "$(daemon_of 2)" != "$before" ]
+  [ "$(daemon_of 2)" = "$next" ]
   [ "$(leader 1)" = 1 ] || ctl 2 handover alpha
   run -1 ctl 3 cluster restart
   [[ $output == *'beta: restarted'*'gamma: restarted'*'node alpha: quorumd does not run under systemd there'* ]]
   [ "$(stat -c %i.%Z "$T/runs.web.web.beta")" = "$inode" ]
+  for n in 1 2 3; do tail -c "+$(($(<"$T/n$n/seen") + 1))" "$T/n$n/log"; done | grep -v nobody-of-this-name >"$T/journal"
+  run -1 grep -E 'quorumd (error|warning)|^<[0-4]>' "$T/journal"
   ctl 1 config history | grep 'node restart beta'
   run -66 ctl 1 node restart delta
 }
@@ -109,4 +114,45 @@ has_ended() {
   tgt_wait 10 explains
   ctl 1 maintenance off beta
   tgt_wait 30 is 1 web "online on beta"
+}
+
+# rights PID
+rights() {
+  grep -E '^(CapEff|NoNewPrivs|SigIgn)' "/proc/$1/status"
+}
+
+@test "the next quorumd has the rights of a first start, and no --prevent-quorum; without quorum-reexec the order is refused" {
+  supervise 2 --prevent-quorum
+  supervise 3
+  views_start 1
+  tgt_wait 30 sees 1 3
+  { ctl 1 config show && cat "$T/groups"; } | ctl 1 config apply - --yes
+  tgt_wait 30 is 1 web "online on beta"
+  first=$(daemon_of 2)
+  before=$(rights "$first" && rights "$(pgrep -P "$first" -x quorum-runner)")
+  kill -HUP "$(reexec_of 2)"
+  ctl 1 node restart beta
+  next=$(daemon_of 2)
+  [ "$(rights "$next" && rights "$(pgrep -P "$next" -x quorum-runner)")" = "$before" ]
+  run -1 grep -a prevent-quorum "/proc/$next/cmdline"
+  kill -KILL "$(reexec_of 2)"
+  has_no_reexec() { ! reexec_of 2; }
+  tgt_wait 10 has_no_reexec
+  run -1 ctl 1 node restart beta
+  [[ $output == *'quorum-reexec has ended there: use systemctl kill'* ]]
+  [ "$(daemon_of 2)" = "$next" ]
+}
+
+@test "a runner without its quorumd does not take the socket back from the next quorum-api" {
+  groups_start 1 2 3
+  tgt_wait 30 is 1 web "online on beta"
+  runner=$(pgrep -P "$NODE_PID_2" -x quorum-runner)
+  echo "$runner" >>"$T/orphans"
+  node_stop 2 USR2
+  : >"$T/n2/run/next"
+  mv "$T/n2/run/next" "$T/n2/run/api.sock"
+  tgt_wait 10 grep 'another one has taken the socket' "$T/n2/log"
+  is_gone() { [[ $(ps -o state= -p "$runner") != [RSD] ]]; }
+  tgt_wait 30 is_gone
+  [ -f "$T/n2/run/api.sock" ]
 }

@@ -204,6 +204,7 @@ class Site(cluster.Rig):
         try:
             os.mkdir(self.folder + '/bin')
             shutil.copy(os.path.join(HERE, 'systemctl.sh'), self.folder + '/bin/systemctl')
+            shutil.copy(os.path.join(HERE, 'supervise.py'), self.folder + '/bin')
             self.networks = space.Networks(NETWORKS, {name: (n, NETWORKS) for n, name in enumerate(NAMES, 1)}, 4)
             self.nodes = {name: Host(self, name) for name in NAMES}
         except BaseException:

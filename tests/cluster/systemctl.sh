@@ -3,13 +3,14 @@
 # systemctl on a machine of reader.py: it knows the units quorumd, quorum-witnessd and nginx, and refuses whatever else it is asked.
 shopt -s nullglob
 
-# As Restart=on-failure, with the command line of a drop-in if there is one.
+# With the command line of a drop-in if there is one.
 supervise() {
   local line
   line=$(sed -n 's/^ExecStart=\(.\)/\1/p' /dev/null /run/systemd/system/quorumd.service.d/*.conf)
   cd / || exit
   (
-    until INVOCATION_ID=1 ${line:-quorumd} || [[ $? != 7[45] ]]; do :; done
+    # shellcheck disable=SC2086 # a command line
+    python3 -IS "${0%/*}/supervise.py" ${line:-quorumd}
     rm /run/quorumd.active
   ) </dev/null >>/var/lib/journal 2>&1 &
 }

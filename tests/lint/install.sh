@@ -11,7 +11,7 @@ if ! out=$(make -s install DESTDIR="$dest" 2>&1); then fail install "$out"; exit
 p=usr/local
 want=("$p/share/doc/quorumd/LICENSE" "$p"/sbin/{quorumd,quorum-witnessd,fence_quorumd} "$p/bin/quorumctl"
   "$p"/lib/systemd/system/{quorumd,quorum-witnessd}.service "$p"/lib/sysusers.d/{quorumd,quorum-witnessd}.conf
-  "$p"/libexec/quorumd/quorum-{runner,api,agent,check,guard,hold,path,spare}
+  "$p"/libexec/quorumd/quorum-{runner,api,agent,check,guard,hold,path,reexec,spare}
   usr/lib/ocf/resource.d/quorumd/{address,disk,dns,filesystem}
   "$p/share/bash-completion/completions/quorumctl" "$p/share/zsh/site-functions/_quorumctl"
   "$p"/lib/libquorumd.{so.0,so,a} "$p/lib/pkgconfig/quorumd.pc" "$p/share/quorumd/quorumd.schema.json")

@@ -46,6 +46,13 @@ each_has_its_own() { [ "$(guest_exec node1 "quorumctl group list | cat" | awk '$
 copies() { tail -n 30 "$VM_RUN/beats" | cut -d ' ' -f 2- | sort -u; }
 shows_new_version() { guest_exec "$1" "quorumctl node list | cat" | grep -E " $1 +up " | grep -qF "$version"; }
 
+# It is the main process, and has fed WatchdogSec since it started.
+# shellcheck disable=SC2016 # the guest's shell expands it
+is_watched() {
+  guest_exec "$1" 'eval "$(systemctl show -p MainPID,ExecMainStartTimestampMonotonic,WatchdogTimestampMonotonic quorumd)"
+    [ $MainPID = $(pidof quorumd) ] && [ $WatchdogTimestampMonotonic -gt $ExecMainStartTimestampMonotonic ]'
+}
+
 # judge WHAT SINCE
 judge() {
   local service gap
@@ -81,10 +88,15 @@ check "one command restarts them all" guest_exec node2 "$(manual 'Upgrade quorum
 sed 's/^/#   /' "$VM_RUN/check.out"
 judge "cluster restart" "$since"
 for name in "${pg_nodes[@]}"; do
-  guest_exec "$name" "journalctl -u quorumd -o cat --cursor-file /run/seen | cat - /tmp/quorumd.log" >"$VM_RUN/journal"
-  check "$name: systemd has started it again" grep Started "$VM_RUN/journal"
-  check "and no failure is logged" lacks 'Failed|FAILURE|TEMPFAIL|quorumd error|^<[0-3]>' "$VM_RUN/journal"
+  guest_exec "$name" "journalctl -u quorumd -q -o cat --cursor-file /run/seen | sed 's/^/systemd: /' | cat - /tmp/quorumd.log" >"$VM_RUN/journal"
+  check "$name: quorumd has started again" grep -F "quorumd $version:" "$VM_RUN/journal"
+  check "and the journal has no warning, and no word of systemd" lacks '^systemd: |quorumd (error|warning)|^<[0-4]>' "$VM_RUN/journal"
+  check "systemd watches the new process" is_watched "$name"
 done
+since=$EPOCHREALTIME
+check "quorumd is killed on node3, and systemd starts the next" guest_exec node3 "pkill -KILL -x quorumd"
+need "it is up" 120 shows_new_version node3
+judge "a crash" "$since"
 check "the database still moves" guest_exec node3 "quorumctl group move payroll node2"
 need "and the client goes on" 60 pg_rows_since "$EPOCHREALTIME"
 pg_end

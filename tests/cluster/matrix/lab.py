@@ -11,6 +11,7 @@ import os
 import shutil
 import socket
 import subprocess
+import sys
 import threading
 import time
 
@@ -28,7 +29,7 @@ ASK_S = 1.0  # between two questions to a node
 LOOK_S = 0.2
 FIFREEZE, FITHAW = 0xc0045877, 0xc0045878
 GROUPS = ('app', 'near', 'far')
-SUPERVISE = 'until INVOCATION_ID=1 "$@"; do sleep 0.1; done'  # as systemd with Restart=on-failure
+SUPERVISE = (sys.executable, '-IS', os.path.join(HERE, '..', 'supervise.py'))
 
 
 def sh(*command, **more):
@@ -139,7 +140,7 @@ class Host(many.Machine):
         self.rig.kind.boot(self)
 
     def start(self, environment=None):
-        self.spawn('quorumd', 'sh', '-c', SUPERVISE, 'sh', cluster.program('quorumd', self.programs), '--config', self.folder + '/quorumd.yaml')
+        self.spawn('quorumd', *SUPERVISE, cluster.program('quorumd', self.programs), '--config', self.folder + '/quorumd.yaml')
         if self.off is not None:
             self.off.end, self.off = self.rig.now(), None
 

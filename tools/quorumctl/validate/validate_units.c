@@ -3,7 +3,7 @@
 #include "tools/quorumctl/validate/validate.h"
 
 #include "conf/groups.h"
-#include "os/systemd_unit.h"
+#include "os/systemd/unit.h"
 
 enum { LIMIT_MS = 10000 };
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "os/systemd_unit.h"
+#include "os/systemd/unit.h"
 
 #include <systemd/sd-bus.h>
 
