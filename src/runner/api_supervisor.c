@@ -103,17 +103,20 @@ void qd_api_supervisor_poll(struct qd_api_supervisor *k, struct qd_mono now)
 		start(k, now);
 }
 
-bool qd_api_supervisor_exited(struct qd_api_supervisor *k, pid_t pid, int status, struct qd_mono now)
+bool qd_api_supervisor_exited(struct qd_api_supervisor *k, pid_t pid, int status, bool is_orphan,
+			      struct qd_mono now)
 {
 	if (k->pid == 0 || pid != k->pid)
 		return false;
 	k->pid = 0;
 	k->next = QD_NEVER;
-	if (k->ending || !k->wanted)
+	/* It exits with 0 when the next runner's quorum-api has taken its socket. A new one would take that back. */
+	if (k->ending || !k->wanted || (is_orphan && status == 0))
 		return true;
 	if (qd_mono_sub(now, k->started_at).ns > qd_span_ms(STABLE_MS).ns)
 		k->pause = qd_span_ms(PAUSE_FIRST_MS);
-	qd_log_line(QD_LEVEL_WARNING, "quorum-api ended (%s %d), again in %lld ms",
+	qd_log_line(status == 0 ? QD_LEVEL_NOTICE : QD_LEVEL_WARNING,
+		    "quorum-api ended (%s %d), again in %lld ms",
 		    WIFSIGNALED(status) ? "signal" : "exit status",
 		    WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status),
 		    (long long)qd_span_to_ms(k->pause));

@@ -25,8 +25,9 @@ void qd_api_supervisor_configure(struct qd_api_supervisor *k, const struct qd_ru
 /* Do what is due. */
 void qd_api_supervisor_poll(struct qd_api_supervisor *k, struct qd_mono now);
 
-/* A child has ended; true: it was this one. */
-bool qd_api_supervisor_exited(struct qd_api_supervisor *k, pid_t pid, int status, struct qd_mono now);
+/* A child has ended; true: it was this one. `is_orphan`: this runner has lost its quorumd. */
+bool qd_api_supervisor_exited(struct qd_api_supervisor *k, pid_t pid, int status, bool is_orphan,
+			      struct qd_mono now);
 
 /* SIGTERM, a second later SIGKILL; not started again. */
 void qd_api_supervisor_end(struct qd_api_supervisor *k, struct qd_mono now);

@@ -131,7 +131,7 @@ void qd_runner_work(struct qd_runner *r, struct qd_mono now)
 void qd_runner_exited(struct qd_runner *r, pid_t pid, int status, struct qd_mono now)
 {
 	qd_runner_poll(r, now);
-	if (qd_api_supervisor_exited(&r->api_supervisor, pid, status, now) ||
+	if (qd_api_supervisor_exited(&r->api_supervisor, pid, status, r->lost, now) ||
 	    qd_keepalive_exited(&r->keepalive, pid, status) ||
 	    qd_standby_exited(&r->standby, &r->machine.supervisor, pid, now) ||
 	    qd_prober_exited(&r->prober, pid, status, now) || qd_path_processes_exited(&r->paths, pid))
