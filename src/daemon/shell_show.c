@@ -68,6 +68,12 @@ static void log_stranger(struct qd_shell *s)
 	s->show->stranger = is;
 }
 
+/* The links of a node that has restarted come up one by one, and the first exchanges may be cut short. */
+static bool is_coming_up(const struct qd_control_link *l)
+{
+	return l->exchanges < l->threshold && l->missed < l->threshold;
+}
+
 /* The core logs the loss of a whole node. */
 static void log_links(struct qd_shell *s)
 {
@@ -76,8 +82,8 @@ static void log_links(struct qd_shell *s)
 		const struct qd_control_link *l = &c->links[i];
 		const struct qd_control_link *before = &s->show->pushed.links[i];
 		bool *logged = &s->show->links_down[l->node - 1][l->network];
-		const bool fell = !l->up && i < s->show->pushed.link_count && before->up &&
-				  before->node == l->node && before->network == l->network &&
+		const bool fell = !l->up && !is_coming_up(l) && i < s->show->pushed.link_count &&
+				  before->up && before->node == l->node && before->network == l->network &&
 				  qd_set_has(c->views.members & c->views.hears, l->node);
 		if (!fell && !(l->up && *logged))
 			continue;

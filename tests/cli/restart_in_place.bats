@@ -71,6 +71,11 @@ reexec_of() {
   pgrep -f "quorum-reexec build/quorumd --config $T/n$1/conf.yaml"
 }
 
+# The different ones so far. Those of every start are about this machine.
+warnings() {
+  grep -hoE 'quorumd (error|warning).*|^<[0-4]>.*' "$T"/n?/log | sort -u
+}
+
 has_ended() {
   ! daemon_of '[23]' && ! reexec_of '[23]'
 }
@@ -84,7 +89,7 @@ has_ended() {
   for group in web:beta db:alpha; do tgt_wait 30 is 1 "${group%:*}" "online on ${group#*:}"; done
   next=$(reexec_of 2)
   inode=$(stat -c %i.%Z "$T/runs.web.web.beta")
-  for n in 1 2 3; do wc -c <"$T/n$n/log" >"$T/n$n/seen"; done
+  warnings >"$T/warnings"
   run -0 ctl 2 node restart --json
   [[ $output == *'"name": "beta"'* ]]
   [ "$(daemon_of 2)" = "$next" ]
@@ -92,8 +97,7 @@ has_ended() {
   run -1 ctl 3 cluster restart
   [[ $output == *'beta: restarted'*'gamma: restarted'*'node alpha: quorumd does not run under systemd there'* ]]
   [ "$(stat -c %i.%Z "$T/runs.web.web.beta")" = "$inode" ]
-  for n in 1 2 3; do tail -c "+$(($(<"$T/n$n/seen") + 1))" "$T/n$n/log"; done | grep -v nobody-of-this-name >"$T/journal"
-  run -1 grep -E 'quorumd (error|warning)|^<[0-4]>' "$T/journal"
+  warnings | diff "$T/warnings" -
   ctl 1 config history | grep 'node restart beta'
   run -66 ctl 1 node restart delta
 }
