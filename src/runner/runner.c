@@ -206,6 +206,7 @@ void qd_runner_order(struct qd_runner *r, const struct qd_order *order, int fd, 
 	case QD_ORDER_RESOURCE_FAIL:
 	case QD_ORDER_RESOURCE_RESET:
 	case QD_ORDER_RESOURCE_RESTART:
+		qd_standby_take_answer(&r->standby, &r->machine.supervisor);
 		qd_machine_order(&r->machine, order, now);
 		break;
 	case QD_ORDER_GROUP_PROBE:

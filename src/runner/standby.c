@@ -231,6 +231,7 @@ static pid_t start_probe(struct qd_standby_queue *s, struct qd_instance *k, stru
 	s->sent_at = now;
 	s->result->allowed_ns = qd_span_ms(FIRST_STEP_MS).ns;
 	s->result->resource = 0;
+	s->result->cleared_ns = 0;
 	s->result->done = false;
 	const struct qd_instance_standby *b = &qd_shown(k)->standby;
 	const bool is_proved = qd_mono_before(now, qd_mono_add(b->since, qd_span_ms(PROVED_MS)));
@@ -283,6 +284,14 @@ void qd_standby_expect(struct qd_standby_queue *s, const struct qd_supervisor *w
 	s->rest_until = now;
 }
 
+void qd_standby_take_answer(const struct qd_standby_queue *s, const struct qd_supervisor *w)
+{
+	struct qd_instance *k = s->group != 0 ? qd_supervisor_find(w, s->group) : NULL;
+	const struct qd_instance_standby *b = k != NULL ? &qd_shown(k)->standby : NULL;
+	if (b != NULL && b->expects_start && b->current && s->result->cleared_ns != 0)
+		qd_instance_cleared(k, s->sent_at, (struct qd_span){s->result->cleared_ns});
+}
+
 bool qd_standby_exited(struct qd_standby_queue *s, const struct qd_supervisor *w, pid_t pid,
 		       struct qd_mono now)
 {
@@ -296,8 +305,7 @@ bool qd_standby_exited(struct qd_standby_queue *s, const struct qd_supervisor *w
 		qd_instance_probed(k, s->result->objections, now);
 		if (s->result->found_copy)
 			qd_instance_found_copy(k, now);
-		else if (qd_shown(k)->standby.expects_start)
-			qd_instance_cleared(k, s->sent_at, qd_mono_sub(now, s->sent_at));
+		qd_standby_take_answer(s, w);
 		schedule(k, now);
 	} else if (k != NULL) { /* somebody has killed it, which says nothing about the group */
 		schedule(k, now);

@@ -32,6 +32,9 @@ void qd_standby_step(struct qd_standby_queue *s, const struct qd_supervisor *w, 
 /* QD_ORDER_GROUP_PROBE */
 void qd_standby_expect(struct qd_standby_queue *s, const struct qd_supervisor *w, uint32_t group,
 		       struct qd_mono now);
+/* Before an order. A probe that still validates the agents has already asked whether the group runs here, and a start need
+ * not ask again. */
+void qd_standby_take_answer(const struct qd_standby_queue *s, const struct qd_supervisor *w);
 /* False: it was not the standby probe. */
 bool qd_standby_exited(struct qd_standby_queue *s, const struct qd_supervisor *w, pid_t pid,
 		       struct qd_mono now);

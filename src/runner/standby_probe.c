@@ -333,6 +333,8 @@ pid_t qd_standby_probe_start(const struct qd_standby_probe_request *e)
 		       .could = e->stands_by ? QD_READINESS_YES : QD_READINESS_UNKNOWN}};
 	uint32_t doubts = 0;
 	e->result->found_copy = finds_copy(e, sent);
+	if (e->seeks_copy && !e->result->found_copy)
+		e->result->cleared_ns = qd_mono_sub(qd_clock_now(), sent).ns;
 	for (uint32_t i = 0; i < e->group->count; i++)
 		doubts += check_resource(e, sent, i, &found) ? 1 : 0;
 	e->result->objections =

@@ -15,8 +15,10 @@
 struct qd_standby_probe_result {
 	_Atomic int64_t allowed_ns; /* since it was sent: it hangs when it is not further by then */
 	_Atomic uint32_t resource;  /* that is probed: qd_group_id() of its name */
-	_Atomic bool done;	    /* the rest is written */
-	struct qd_span cost;	    /* of the processor's time, with all that it has started */
+	_Atomic int64_t
+		cleared_ns; /* since it was sent: when it had asked all resources, and none ran; 0: not yet */
+	_Atomic bool done;  /* the rest is written */
+	struct qd_span cost; /* of the processor's time, with all that it has started */
 	struct qd_standby_report found;
 	uint32_t objections; /* for qd_lifecycle_probed() */
 	bool found_copy;     /* a resource runs here */

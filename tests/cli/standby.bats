@@ -98,3 +98,28 @@ YAML
   ctl 1 node resume beta
   tgt_wait 10 field_is 1 '.groups[0].standby.yes | join(" ")' 'beta gamma'
 }
+
+@test "a takeover does not ask a slow monitor again because validate-all is slow, too" {
+  export OCF_ROOT=$T/ocf
+  install -D /dev/stdin "$OCF_ROOT/resource.d/test/slow" <<SH
+#!/bin/sh
+[ "\$QUORUMD_NODE" != beta ] || echo "\$1" >>$T/calls
+case \$1 in
+meta-data) echo '<resource-agent name="slow"><version>1.0</version><parameters/><actions/></resource-agent>' ;;
+validate-all) [ ! -e $T/slow ] || sleep 50 ;;
+start) touch "$T/runs.\$QUORUMD_NODE" ;;
+stop) rm -f "$T/runs.\$QUORUMD_NODE" ;;
+monitor) sleep 0.3; [ -e "$T/runs.\$QUORUMD_NODE" ] || exit 7 ;;
+esac
+SH
+  VIEWS_RENEW=1500ms VIEWS_DELAY=200ms views_conf node_majority alpha beta gamma
+  echo 'groups: {web: {type: "ocf:test:slow", owners: [alpha, beta], preferred_owners: alpha, check_timeout: 1m}}' >"$T/groups"
+  groups_start 1 2 3
+  tgt_wait 30 is 3 web "online on alpha"
+  tgt_wait 30 field_is 3 '.groups[0].standby.yes[0]' beta
+  : >"$T/slow"
+  : >"$T/calls"
+  node_stop 1 KILL
+  tgt_wait 30 grep -x start "$T/calls"
+  [ "$(sed '/^start$/q' "$T/calls" | xargs)" = 'monitor validate-all start' ]
+}
