@@ -13,6 +13,7 @@
 #   printf '%s\n' '[Service]' ExecStart= 'ExecStart=unshare --uts sh -c "hostname 10.0.0.12 && exec rpc.nfsd"' \
 #     >/etc/systemd/system/nfs-server.service.d/cluster.conf
 #   systemctl daemon-reload
+#   modprobe nfsd && echo nfsd >/etc/modules-load.d/nfsd.conf  # or each takeover waits for the kernel's modules
 # A client: mount -t nfs4 -o hard,timeo=10,retrans=2 10.0.0.12:/srv/nfs/data /mnt
 # It then reconnects every 3 s. With the default options, TCP doubles its pause after each try, which can double the outage.
 # After a takeover, nobody can open a file until all clients are back, for at most 90 s. An idle one comes within lease-time.
