@@ -12,7 +12,7 @@ cd "$(dirname "$0")/.." || exit 1
 # Stages start makes of their own; they shall not ask this one's caller for job slots.
 unset MAKEFLAGS MFLAGS MAKELEVEL GNUMAKEFLAGS
 # The tools of packages.txt, not a version manager's wrappers, which take ten times as long to start.
-export CI=1 PATH=/usr/sbin:/usr/bin:$PATH GUEST_CODE_MIB=512
+export CI=1 PATH=/usr/sbin:/usr/bin:$PATH
 dir=build/check
 limit=${STAGE_LIMIT:-1500}
 seeds=${SEEDS:-5000}

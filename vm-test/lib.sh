@@ -188,7 +188,7 @@ guest_tsc() {
     awk '/^cpu MHz/ { printf " tsc_early_khz=%d", $4 * 1000; exit }' /proc/cpuinfo
 }
 
-GUEST_CODE_MIB=${GUEST_CODE_MIB:-128} # for translated code; with more a guest is faster
+GUEST_CODE_MIB=1024 # for translated code. A guest with systemd needs 250 MiB in its first minutes.
 GUEST_CPU=Nehalem,+rdrand # QEMU is slow at what later ones offer: AVX, fast strings, five levels of page tables
 
 # guest_start NAME ROLE [option=value ...]; QEMU arguments of a case go into the array GUEST_QEMU
@@ -237,8 +237,8 @@ guest_exec() {
   (cd "$VM_RUN" && python3 "$VM_HERE/guest.py" shell "$name.shell" "${GUEST_EXEC_SECONDS:-20}" "$*")
 }
 
-# QEMU keeps the code that it has translated, up to 8 MiB a second, and discards all of it when its buffer is full. For a
-# second the guest then needs three times as long for what it does first. guest_has_code_room NAME MIB: that is still so far away.
+# QEMU keeps the code that it has translated, up to 8 MiB a second, and discards all of it when its buffer is full. Its
+# services then stand still for a second or more. guest_has_code_room NAME MIB: that is still so far away.
 guest_has_code_room() {
   local used
   used=$(guest_qmp "$1" human-monitor-command '{"command-line": "info jit"}' | grep -oP 'gen code size +\K[0-9]+')

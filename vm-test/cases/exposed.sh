@@ -8,8 +8,6 @@
 . "$VM_HERE/beats.sh"
 # shellcheck disable=SC2034  # for guest_exec
 GUEST_EXEC_SECONDS=120
-# shellcheck disable=SC2034  # for guest_start
-GUEST_CODE_MIB=512
 IMAGE_PACKAGES+=$IMAGE_SERVICES
 VM_MODS_node+=" nfsd nfsv4 overlay"
 root=$VM_RUN/overlay/install

@@ -5,8 +5,6 @@
 . "$VM_HERE/postgres.sh"
 # shellcheck source=vm-test/beats.sh
 . "$VM_HERE/beats.sh"
-# shellcheck disable=SC2034  # for guest_start
-GUEST_CODE_MIB=512
 install=$VM_RUN/overlay/install
 services=(payroll plain su wrapped)
 

@@ -9,8 +9,6 @@
 . "$VM_HERE/beats.sh"
 # shellcheck disable=SC2034  # for guest_exec
 GUEST_EXEC_SECONDS=60
-# shellcheck disable=SC2034  # for guest_start
-GUEST_CODE_MIB=512
 IMAGE_PACKAGES+=$IMAGE_SERVICES
 root=$VM_RUN/overlay/install
 SERVICES=(command unit script)

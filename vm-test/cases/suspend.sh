@@ -6,8 +6,6 @@
 # shellcheck source=vm-test/series.sh
 . "$VM_HERE/series.sh"
 pg_model=node_majority pg_nodes+=(node3) pg_boot=(watchdog=softdog)
-# shellcheck disable=SC2034  # for guest_start
-GUEST_CODE_MIB=1024
 
 # ms_between NODE FIRST SECOND: from the last line of its console with one text to the last one with the other
 ms_between() {

@@ -9,8 +9,6 @@
 # shellcheck source=vm-test/series.sh
 . "$VM_HERE/series.sh"
 IMAGE_PACKAGES+=$IMAGE_SERVICES
-# shellcheck disable=SC2034  # for guest_start
-GUEST_CODE_MIB=1024
 SERVER_REPLACEMENT_S=120 # as installed
 BUSY_S=14                # from before a cut until its time to stop is over
 shop_disk=$(server_disk 3)
