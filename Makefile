@@ -373,7 +373,7 @@ $B/$V/quorumd.schema.json: $B/$V/quorumctl
 ## deb: the Debian packages, in build/deb
 deb: deps-build deps-deb
 	@rm -rf $B/deb && tools/dist/sources.sh $(VERSION) $B/deb/quorumd-$(RELEASE)
-	@cd $B/deb/quorumd-$(RELEASE) && dpkg-buildpackage -b -us -uc
+	@cd $B/deb/quorumd-$(RELEASE) && env -u MAKEFLAGS -u MAKELEVEL dpkg-buildpackage -b -us -uc
 	@cd $B/deb && lintian --fail-on error quorumd_*.changes && ls *.deb
 
 ## ansible: the role, on containers with the package of `make deb`
