@@ -8,14 +8,15 @@
 #   systemctl disable --now nfs-server nfsdcld
 #   systemctl mask --now rpcbind rpcbind.socket rpc-statd rpc-statd-notify  # unless the node mounts NFSv3
 #   mkdir -p /srv/nfs /etc/nfs.conf.d /etc/systemd/system/nfsdcld.service.d /etc/systemd/system/nfs-server.service.d
-#   printf '%s\n' '[nfsd]' vers3=n lease-time=20 '[nfsdcld]' storagedir=/srv/nfs/state/nfsdcld >/etc/nfs.conf.d/cluster.conf
+#   printf '%s\n' '[nfsd]' vers3=n lease-time=18 '[nfsdcld]' storagedir=/srv/nfs/state/nfsdcld >/etc/nfs.conf.d/cluster.conf
 #   printf '%s\n' '[Unit]' PartOf=nfs-server.service >/etc/systemd/system/nfsdcld.service.d/cluster.conf
 #   printf '%s\n' '[Service]' ExecStart= 'ExecStart=unshare --uts sh -c "hostname 10.0.0.12 && exec rpc.nfsd"' \
 #     >/etc/systemd/system/nfs-server.service.d/cluster.conf
 #   systemctl daemon-reload
 #   modprobe nfsd && echo nfsd >/etc/modules-load.d/nfsd.conf  # or each takeover waits for the kernel's modules
-# A client: mount -t nfs4 -o hard,timeo=10,retrans=2 10.0.0.12:/srv/nfs/data /mnt
-# It then reconnects every 3 s. With the default options, TCP doubles its pause after each try, which can double the outage.
+# A client: mount -t nfs4 10.0.0.12:/srv/nfs/data /mnt
+# TCP doubles its pause after each try. Linux makes a new connection after lease-time (by default 90 s), but not before 18 s.
+# The price of a short lease: a client that is cut off for longer can lose its locks to another.
 # After a takeover, nobody can open a file until all clients are back, for at most 90 s. An idle one comes within lease-time.
 # Once, on one node: mkfs.ext4 -L nfs on the disk, and while it is mounted on /srv/nfs:
 #   mkdir /srv/nfs/state /srv/nfs/data
