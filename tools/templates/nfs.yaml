@@ -3,11 +3,12 @@
 # The locks of NFSv3 need ocf:heartbeat:nfsserver in place of the unit, and of the settings below only PartOf. That agent is
 # slower. Give it nfs_shared_infodir: /srv/nfs/state, and the address as nfs_server_scope and as nfs_ip, which needs a name in the DNS
 # or in /etc/hosts.
-# Every node: apt install nfs-kernel-server resource-agents, and then the following. A client gets its locks back only if the
+# Every node: apt install nfs-kernel-server, and then the following. A client gets its locks back only if the
 # server has the same name on all nodes, and finds it in nfsdcld's records. Those move with the disk, so nfsdcld ends with the server.
 #   systemctl disable --now nfs-server nfsdcld
 #   systemctl mask --now rpcbind rpcbind.socket rpc-statd rpc-statd-notify  # unless the node mounts NFSv3
-#   mkdir -p /srv/nfs /etc/nfs.conf.d /etc/systemd/system/nfsdcld.service.d /etc/systemd/system/nfs-server.service.d
+#   mkdir -p /srv/nfs /etc/exports.d /etc/nfs.conf.d /etc/systemd/system/nfsdcld.service.d /etc/systemd/system/nfs-server.service.d
+#   ln -s /srv/nfs/state/exports /etc/exports.d/cluster.exports  # after a change of it: exportfs -r on the owner
 #   printf '%s\n' '[nfsd]' vers3=n lease-time=18 '[nfsdcld]' storagedir=/srv/nfs/state/nfsdcld >/etc/nfs.conf.d/cluster.conf
 #   printf '%s\n' '[Unit]' PartOf=nfs-server.service >/etc/systemd/system/nfsdcld.service.d/cluster.conf
 #   printf '%s\n' '[Service]' ExecStart= 'ExecStart=unshare --uts sh -c "hostname 10.0.0.12 && exec rpc.nfsd"' \
@@ -20,6 +21,7 @@
 # After a takeover, nobody can open a file until all clients are back, for at most 90 s. An idle one comes within lease-time.
 # Once, on one node: mkfs.ext4 -L nfs on the disk, and while it is mounted on /srv/nfs:
 #   mkdir /srv/nfs/state /srv/nfs/data
+#   echo '/srv/nfs/data 10.0.0.0/24(rw,sync,no_subtree_check,fsid=12)' >/srv/nfs/state/exports
 groups:
   nfs:
     resources:
@@ -30,9 +32,5 @@ groups:
         needs: files
         check_tcp: 127.0.0.1:2049
         on_quorum_loss: stop  # the kernel's threads cannot be frozen
-      export:
-        type: ocf:heartbeat:exportfs
-        needs: server
-        parameters: {directory: /srv/nfs/data, clientspec: 10.0.0.0/24, options: "rw,sync", fsid: 12}
-      # Last to come and first to go: a client that reaches a server without its export gets "stale file handle".
-      address: {type: "ocf:quorumd:address", needs: export, parameters: {ip: 10.0.0.12}}
+      # Last to come and first to go: a client that reaches a server without its exports gets "stale file handle".
+      address: {type: "ocf:quorumd:address", needs: server, parameters: {ip: 10.0.0.12}}
