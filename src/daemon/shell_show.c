@@ -9,13 +9,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+enum link_seen { LINK_NEVER_UP = 0, LINK_UP, LINK_DOWN };
+
 struct qd_shell_show {
 	struct qd_control_snapshot snapshot; /* what qd_control_snapshot_update() sets is of the last step */
 	struct qd_control_snapshot pushed;   /* what the control server has */
 	/* What was logged last: */
-	char exposed[QD_CONTROL_WHY_MAX]; /* what other users may write in state_dir; "": nothing */
-	bool stranger;			  /* a node of another cluster holds the tiebreaker */
-	bool links_down[QD_NODES_MAX][QD_LINKS_MAX];
+	char exposed[QD_CONTROL_WHY_MAX];	   /* what other users may write in state_dir; "": nothing */
+	bool stranger;				   /* a node of another cluster holds the tiebreaker */
+	uint8_t links[QD_NODES_MAX][QD_LINKS_MAX]; /* enum link_seen */
 };
 
 bool qd_shell_open_show(struct qd_shell *s)
@@ -68,29 +70,32 @@ static void log_stranger(struct qd_shell *s)
 	s->show->stranger = is;
 }
 
-/* The links of a node that has restarted come up one by one, and the first exchanges may be cut short. */
-static bool is_coming_up(const struct qd_control_link *l)
+/* Not in the first exchanges after its restart, in which its links come up one by one. */
+static bool is_heard_steadily(const struct qd_control_snapshot *c, uint32_t node)
 {
-	return l->exchanges < l->threshold && l->missed < l->threshold;
+	for (uint32_t i = 0; i < c->link_count; i++)
+		if (c->links[i].node == node && c->links[i].up &&
+		    c->links[i].exchanges >= c->links[i].threshold)
+			return qd_set_has(c->views.members & c->views.hears, node);
+	return false;
 }
 
 /* The core logs the loss of a whole node. */
 static void log_links(struct qd_shell *s)
 {
 	const struct qd_control_snapshot *c = &s->show->snapshot;
+	uint8_t seen[QD_NODES_MAX][QD_LINKS_MAX] = {0};
 	for (uint32_t i = 0; i < c->link_count; i++) {
 		const struct qd_control_link *l = &c->links[i];
-		const struct qd_control_link *before = &s->show->pushed.links[i];
-		bool *logged = &s->show->links_down[l->node - 1][l->network];
-		const bool fell = !l->up && !is_coming_up(l) && i < s->show->pushed.link_count &&
-				  before->up && before->node == l->node && before->network == l->network &&
-				  qd_set_has(c->views.members & c->views.hears, l->node);
-		if (!fell && !(l->up && *logged))
-			continue;
-		*logged = fell;
-		qd_shell_log(fell ? QD_LEVEL_WARNING : QD_LEVEL_NOTICE, "the link to %s on network %u is %s",
-			     c->node_names[l->node], (unsigned)l->network, fell ? "down" : "up again");
+		const uint8_t was = s->show->links[l->node - 1][l->network];
+		const bool fell = !l->up && was == LINK_UP && is_heard_steadily(c, l->node);
+		seen[l->node - 1][l->network] = l->up ? LINK_UP : fell ? LINK_DOWN : was;
+		if (fell || (l->up && was == LINK_DOWN))
+			qd_shell_log(fell ? QD_LEVEL_WARNING : QD_LEVEL_NOTICE,
+				     "the link to %s on network %u is %s", c->node_names[l->node],
+				     (unsigned)l->network, fell ? "down" : "up again");
 	}
+	memcpy(s->show->links, seen, sizeof seen);
 }
 
 void qd_shell_show_exposed(struct qd_shell *s, const char *why)
