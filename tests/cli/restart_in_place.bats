@@ -10,6 +10,7 @@ setup() {
   load views
   load groups
   groups_agent
+  supervisors=()
   # Half the default times: the next quorumd must be back before the others form a view without it.
   VIEWS_RENEW=1500ms VIEWS_DELAY=325ms views_conf node_majority alpha beta gamma
   echo "groups: {web: {script: $T/agent, preferred_owners: beta}, db: {script: $T/agent, owners: alpha}}" >"$T/groups"
@@ -17,6 +18,7 @@ setup() {
 
 teardown() {
   local pid
+  [ ${#supervisors[@]} = 0 ] || kill "${supervisors[@]}" || true # else it has ended
   for pid in $(daemon_of 2) $(daemon_of 3); do kill "$pid"; done
   cluster_stop
   tgt_wait 30 has_ended
@@ -61,6 +63,7 @@ adopted() {
 # supervise NODE [OPTION]: as systemd would
 supervise() {
   python3 -IS tests/cluster/supervise.py build/quorumd --config "$T/n$1/conf.yaml" "${@:2}" >>"$T/n$1/log" 2>&1 3>&- &
+  supervisors+=($!)
 }
 
 daemon_of() {
@@ -125,7 +128,7 @@ rights() {
   grep -E '^(CapEff|NoNewPrivs|SigIgn)' "/proc/$1/status"
 }
 
-@test "the next quorumd has the rights of a first start, and no --prevent-quorum; without quorum-reexec the order is refused" {
+@test "the next quorumd survives reloads, and has the rights of a first start but no --prevent-quorum; without quorum-reexec the order is refused" {
   supervise 2 --prevent-quorum
   supervise 3
   views_start 1
@@ -134,9 +137,12 @@ rights() {
   tgt_wait 30 is 1 web "online on beta"
   first=$(daemon_of 2)
   before=$(rights "$first" && rights "$(pgrep -P "$first" -x quorum-runner)")
-  kill -HUP "$(reexec_of 2)"
+  next=$(reexec_of 2)
+  while kill -HUP "$next" && [ ! -e "$T/restarted" ]; do sleep 0.002; done 3>&- &
   ctl 1 node restart beta
-  next=$(daemon_of 2)
+  : >"$T/restarted"
+  wait $!
+  [ "$(daemon_of 2)" = "$next" ]
   [ "$(rights "$next" && rights "$(pgrep -P "$next" -x quorum-runner)")" = "$before" ]
   run -1 grep -a prevent-quorum "/proc/$next/cmdline"
   kill -KILL "$(reexec_of 2)"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""systemd for quorumd's unit, with Type=notify and Restart=on-failure. It ends when the main process has exited with 0.
+"""systemd for quorumd's unit, with Type=notify and Restart=on-failure. It ends when the main process has ended cleanly.
 usage: supervise.py COMMAND..."""
 
 import os
@@ -11,6 +11,7 @@ import sys
 import time
 
 RESTART_S = 0.1  # RestartSec
+CLEAN = (0, signal.SIGHUP, signal.SIGINT, signal.SIGTERM, signal.SIGPIPE)  # wait statuses
 CREDENTIALS = struct.Struct('3i')
 
 
@@ -46,7 +47,7 @@ def supervise(command):
     ended, wake = os.pipe2(os.O_NONBLOCK | os.O_CLOEXEC)
     signal.signal(signal.SIGCHLD, lambda *_: None)
     signal.set_wakeup_fd(wake)
-    while run(command, notify, ended) != 0:
+    while run(command, notify, ended) not in CLEAN:
         time.sleep(RESTART_S)
 
 

@@ -10,13 +10,21 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* `systemctl kill` sends quorumd's signals to every process of the unit. */
-static void handle_signals(void (*handler)(int))
+/* quorumd's own signals. `systemctl kill` sends them to every process of the unit, so they are ignored at first. Then they
+ * wait for the next quorumd: a reload would end one that is still starting, and systemd would not restart it. */
+static void set_signals(bool for_quorumd)
 {
 	static const int numbers[] = {SIGHUP, SIGUSR1, SIGUSR2};
-	const struct sigaction action = {.sa_handler = handler};
+	const struct sigaction action = {.sa_handler = for_quorumd ? SIG_DFL : SIG_IGN};
+	sigset_t mask;
+	(void)sigemptyset(&mask); /* none of these calls can fail with such arguments */
 	for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++)
-		(void)sigaction(numbers[i], &action, NULL); /* cannot fail with these */
+		(void)sigaddset(&mask, numbers[i]);
+	(void)pthread_sigmask(SIG_BLOCK, &mask, NULL);
+	for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++)
+		(void)sigaction(numbers[i], &action, NULL);
+	if (!for_quorumd)
+		(void)pthread_sigmask(SIG_UNBLOCK, &mask, NULL);
 }
 
 /* systemd's watchdog is for the process that this variable names. */
@@ -31,7 +39,7 @@ static bool take_watchdog(void)
 int main(int argc, char **argv)
 {
 	char byte = 0;
-	handle_signals(SIG_IGN);
+	set_signals(false);
 	const ssize_t asked = argc > 1 ? recv(QD_REEXEC_FD, &byte, 1, 0) : -1;
 	if (asked < 0) {
 		(void)fputs("quorum-reexec is started by quorumd; see quorumd(8)\n", stderr);
@@ -43,7 +51,7 @@ int main(int argc, char **argv)
 	while (recv(QD_REEXEC_FD, &byte, 1, 0) > 0)
 		;
 	(void)close(QD_REEXEC_FD); /* nothing was sent */
-	handle_signals(SIG_DFL);
+	set_signals(true);
 	if (take_watchdog())
 		(void)execvp(argv[1], argv + 1);
 	(void)fprintf(stderr, "<3>quorum-reexec: %s: %s\n", argv[1], strerrordesc_np(errno));

@@ -15,7 +15,10 @@
 #include <systemd/sd-daemon.h>
 #include <unistd.h>
 
-enum { STACK_BYTES = 32 * 1024 }; /* of the child, until its exec */
+enum {
+	STACK_BYTES = 32 * 1024, /* of the child, until its exec */
+	NOTIFIED_US = 250000,	 /* for systemd to read a notification; the other nodes are counting */
+};
 
 struct launch {
 	const char *program;
@@ -62,6 +65,8 @@ bool qd_reexec_hand_over(const struct qd_reexec *r)
 	if (!qd_reexec_is_ready(r) || sd_notifyf(0, "MAINPID=%d", (int)r->pid) <= 0)
 		return false;
 	/* A unit that has begun to stop takes no new main process, and would leave that one running. */
+	(void)sd_notify_barrier(0,
+				NOTIFIED_US); /* a busy systemd still reads it before it runs another job */
 	return sigpending(&pending) == 0 && sigismember(&pending, SIGTERM) == 0 &&
 	       send(r->fd, "", 1, MSG_NOSIGNAL) == 1;
 }
