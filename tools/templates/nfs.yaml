@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # A folder that is exported by NFSv4. The kernel has one NFS server: one such group in a cluster, with as many exports as needed.
-# The locks of NFSv3 need ocf:heartbeat:nfsserver in place of the unit, and of the settings below only PartOf. That agent is
-# slower. Give it nfs_shared_infodir: /srv/nfs/state, and the address as nfs_server_scope and as nfs_ip, which needs a name in the DNS
-# or in /etc/hosts.
+# The locks of NFSv3 need ocf:heartbeat:nfsserver in place of the unit, and of the settings below only PartOf and the exports.
+# That agent is slower. Give it nfs_shared_infodir: /srv/nfs/state, and the address as nfs_server_scope and as nfs_ip,
+# which needs a name in the DNS or in /etc/hosts.
 # Every node: apt install nfs-kernel-server, and then the following. A client gets its locks back only if the
 # server has the same name on all nodes, and finds it in nfsdcld's records. Those move with the disk, so nfsdcld ends with the server.
 #   systemctl disable --now nfs-server nfsdcld
