@@ -112,7 +112,8 @@ stop) rm -f "$T/runs.\$QUORUMD_NODE" ;;
 monitor) sleep 0.3; [ -e "$T/runs.\$QUORUMD_NODE" ] || exit 7 ;;
 esac
 SH
-  VIEWS_RENEW=1500ms VIEWS_DELAY=200ms views_conf node_majority alpha beta gamma
+  # The probe gives way to all other work, and has from the missed heartbeats until W.
+  VIEWS_RENEW=3s VIEWS_DELAY=200ms views_conf node_majority alpha beta gamma
   echo 'groups: {web: {type: "ocf:test:slow", owners: [alpha, beta], preferred_owners: alpha, check_timeout: 1m}}' >"$T/groups"
   groups_start 1 2 3
   tgt_wait 30 is 3 web "online on alpha"
