@@ -35,6 +35,7 @@ struct qd_node_lease {
 	struct qd_mono superseded_at; /* no lease, and from then on others have its work; 0: not known */
 	struct qd_mono free_at;	      /* leads: all nodes outside have stopped; QD_NEVER: not known yet */
 	struct qd_span stop_time;     /* so long before that, all their leases have ended a slack ago */
+	struct qd_mono expires_at; /* leads: until then a node outside may come back with its work unharmed */
 };
 
 /* Leads: what nodes outside could suspend is suspended. */

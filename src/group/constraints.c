@@ -192,6 +192,23 @@ bool qd_constraint_has_silent_base(const struct qd_groups *g, const struct qd_gr
 	return false;
 }
 
+/* It may run outside the view, and nothing of it begins here yet. After two views in a row its last node is unknown. */
+static bool is_missed(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	return s->wanted && s->farm == 0 && !qd_set_has(g->lease.members, s->plan.from) &&
+	       (s->shown.why == QD_WHY_OUTSIDE || s->shown.why == QD_WHY_AFTER);
+}
+
+bool qd_constraint_awaits_return(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now)
+{
+	if (qd_mono_reached(now, g->lease.expires_at))
+		return false;
+	for (uint32_t i = qd_related_next(s, 0); i < g->count; i = qd_related_next(s, i + 1))
+		if (comes_before(&g->slots[i], s) && is_missed(g, &g->slots[i]))
+			return true;
+	return false;
+}
+
 /* A dependent group on its node cannot be stopped, or waits for one that cannot. So it neither starts nor stops until a
  * person helps. */
 static bool is_jammed(const struct qd_groups *g, const struct qd_group_slot *instance)

@@ -41,7 +41,7 @@ static void copy_without(const struct qd_groups *g, uint32_t dead, struct qd_gro
 {
 	memcpy(to, g, offsetof(struct qd_groups, slots) + g->count * sizeof(g->slots[0]));
 	to->lease.members &= ~qd_set_of(dead) & ~g->lease.unwritable;
-	to->lease.free_at = QD_MONO_ZERO;
+	to->lease.free_at = to->lease.expires_at = QD_MONO_ZERO;
 	to->lease.awaits = false;
 	for (uint32_t i = 0; i < to->count; i++) {
 		to->slots[i].plan = plan_without(&g->slots[i].plan, to->lease.members);

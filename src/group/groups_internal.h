@@ -199,6 +199,9 @@ bool qd_constraint_is_based(const struct qd_groups *g, const struct qd_group_slo
 bool qd_constraint_has_silent_base(const struct qd_groups *g, const struct qd_group_slot *s);
 /* The id of one that is not; 0: none. */
 uint32_t qd_constraint_missing_base(const struct qd_groups *g, const struct qd_group_slot *s, uint32_t node);
+/* A group that it may have to stop for is on a node outside the view, whose lease may still run. */
+bool qd_constraint_awaits_return(const struct qd_groups *g, const struct qd_group_slot *s,
+				 struct qd_mono now);
 /* Nodes on which every farm that it runs after has an instance that runs, or can be expected to. */
 uint64_t qd_constraint_served(const struct qd_groups *g, const struct qd_group_slot *s);
 /* A dependent group may run on the node of this instance. */

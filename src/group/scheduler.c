@@ -264,9 +264,12 @@ static enum qd_group_why begin(struct qd_groups_context *context, struct qd_grou
 static bool goes_on(struct qd_groups_context *context, struct qd_group_slot *slot, enum qd_group_why *why)
 {
 	struct qd_group_plan *plan = &slot->plan;
+	const bool may_stay = slot->known && slot->wanted && !qd_set_has(plan->banned, plan->node);
+	const bool spared = may_stay && qd_set_has(plan->online, plan->node) &&
+			    qd_constraint_awaits_return(context->g, slot, context->now) &&
+			    QD_RULE(GROUP_RETURN_AWAITED);
 	/* A leader that is behind could start it nowhere, and its reason may be gone with the next configuration. */
-	const bool stays =
-		context->g->stale && slot->known && slot->wanted && !qd_set_has(plan->banned, plan->node);
+	const bool stays = spared || (may_stay && context->g->stale);
 	/* Where it ran it has gone into maintenance meanwhile, and so it has not stopped. */
 	const bool maintained = plan->early && slot->maintenance != 0 && slot->maintenance != plan->node;
 	const bool reported = qd_constraint_all_reported(context->g, slot);
@@ -276,7 +279,7 @@ static bool goes_on(struct qd_groups_context *context, struct qd_group_slot *slo
 			      : maintained || (best == 0 && qd_place_must_leave(context->g, slot))
 				      ? 0
 				      : plan->node;
-	const bool based = !reported || qd_constraint_is_based(context->g, slot, plan->node);
+	const bool based = !reported || spared || qd_constraint_is_based(context->g, slot, plan->node);
 	const bool used = qd_constraint_is_used(context->g, slot, context->now) && QD_RULE(GROUP_USED);
 	*why = QD_WHY_NONE;
 	if (based && next == plan->node) {

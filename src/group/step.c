@@ -70,6 +70,8 @@ static struct qd_mono next_of(const struct qd_groups *g, struct qd_mono now)
 			at = qd_mono_min(at, g->lease.free_at);
 		if (g->lease.leads && outside && s->at_challenge && qd_mono_before(now, challenged_at))
 			at = qd_mono_min(at, challenged_at);
+		if (s->plan.node != 0 && g->lease.leads && qd_constraint_awaits_return(g, s, now))
+			at = qd_mono_min(at, g->lease.expires_at);
 	}
 	return at;
 }
@@ -108,7 +110,7 @@ static struct qd_mono next_time(const struct qd_groups *g, struct qd_mono now)
 	struct qd_mono at = qd_mono_min(g->lease.leads ? g->round_at : QD_NEVER, if_later(g->spread_by, now));
 	at = qd_mono_min(at, qd_mono_min(if_later(g->lease.free_at, now), if_later(g->old_lease_end, now)));
 	at = qd_mono_min(at, qd_mono_min(if_later(g->lease.superseded_at, now), if_later(g->reset_at, now)));
-	at = qd_mono_min(at, if_later(g->drained_by, now));
+	at = qd_mono_min(at, qd_mono_min(if_later(g->drained_by, now), if_later(g->lease.expires_at, now)));
 	for (uint32_t i = 0; i < g->count; i++) {
 		const struct qd_group_slot *slot = &g->slots[i];
 		if (slot->at_challenge)

@@ -194,7 +194,8 @@ struct sim_death {
 	uint64_t voteless;	 /* nodes that dynamic votes had left out before the first restart */
 	uint32_t machine;
 	bool of_leader;
-	bool is_doomed; /* it has lost its disks, and is drained for its reset */
+	bool is_doomed;	 /* it has lost its disks, and is drained for its reset */
+	bool has_lapsed; /* its cable is bad, and has cost it a lease */
 	bool has_history, has_moved;
 	bool untouched[SIM_GROUPS_MAX];	   /* it ran elsewhere */
 	bool orphaned[SIM_GROUPS_MAX];	   /* it ran there, has other owners, and has not begun on one yet */

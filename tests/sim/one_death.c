@@ -5,7 +5,8 @@
  * have one. --one-shutdown: the same where it is shut down in order, in every model.
  * --one-restart: where the quorumd of every node is restarted, one after the other, and no group may be touched.
  * D3: nor does any node lose its vote.
- * --bad-cable: where it loses a tenth to a half of its packets for five minutes. Only D1 applies.
+ * --bad-cable: where it loses a tenth to a half of its packets for five minutes. Only D1 applies, and until its lease
+ * lapses also to its own groups and those that yield to them.
  * --sick-disk: where its system disk fails or hangs, or that of all (system_disk.c).
  * --lost-disks: where it loses its paths to the data disks instead, or the array pauses for all and no group may be
  * touched. A group that has to yield to a lost one is exempt from D1, and one that has to wait for another from D2. */
@@ -296,6 +297,12 @@ static void check_forecast(struct sim *s, uint32_t group)
 			 runs ? "elsewhere" : "nowhere");
 }
 
+/* Its disks are taken as soon as its node is missed. */
+static bool recovers_early(const struct sim *s, struct sim_machine *m, uint32_t group)
+{
+	return qd_groups_find(&m->groups, s->c.groups.ids[group])->recovers;
+}
+
 static void cut_power(struct sim *s)
 {
 	struct sim_death *d = &s->c.facts.death;
@@ -316,7 +323,8 @@ static void cut_power(struct sim *s)
 	for (uint32_t g = 0; g < c->count; g++) {
 		const bool is_lost = !disturbed[g] && c->machine[g] == victim->index;
 		d->orphaned[g] = is_lost && !s->o.c.bad_cable && (c->owners[g] & others) != 0;
-		disturbed[g] = disturbed[g] || is_lost;
+		const bool goes_on = is_lost && s->o.c.bad_cable && !recovers_early(s, victim, g);
+		disturbed[g] = disturbed[g] || (is_lost && !goes_on);
 		if (is_lost && is_plain_death(s) && g >= c->instances &&
 		    d->forecast[g] == SIM_FORECAST_UNKNOWN)
 			sim_fail(s, "D4: the leader of a calm cluster has no forecast for group %" PRIu32, g);
@@ -393,21 +401,38 @@ static void check_takeover(struct sim *s, uint32_t group)
 	}
 }
 
-/* A stop is stuck where the disks are lost: that node is drained and reset, and G31 judges it. */
-static void note_doom(struct sim *s)
+static void give_victim_up(struct sim *s)
 {
 	struct sim_death *d = &s->c.facts.death;
-	struct sim_machine *victim = &s->machines[d->machine];
 	bool disturbed[SIM_GROUPS_MAX] = {false};
-	if (d->is_doomed || !qd_set_has(victim->groups.lease.doomed, victim->node_id))
-		return;
-	d->is_doomed = true;
-	victim->dead = s->o.c.sick_disk; /* it will not boot */
 	for (uint32_t g = 0; g < s->c.groups.count; g++)
 		disturbed[g] = !d->untouched[g] || s->c.groups.machine[g] == d->machine;
 	constraints_spread(s, disturbed);
 	for (uint32_t g = 0; g < s->c.groups.count; g++)
 		d->untouched[g] = !disturbed[g];
+}
+
+static void note_lapse(struct sim *s)
+{
+	struct sim_death *d = &s->c.facts.death;
+	const struct sim_machine *victim = &s->machines[d->machine];
+	if (d->has_lapsed ||
+	    (victim->groups.lease.held && host_local(s, victim) < victim->supervisor.begin_stop))
+		return;
+	d->has_lapsed = true;
+	give_victim_up(s);
+}
+
+/* A stop is stuck where the disks are lost: that node is drained and reset, and G31 judges it. */
+static void note_doom(struct sim *s)
+{
+	struct sim_death *d = &s->c.facts.death;
+	struct sim_machine *victim = &s->machines[d->machine];
+	if (d->is_doomed || !qd_set_has(victim->groups.lease.doomed, victim->node_id))
+		return;
+	d->is_doomed = true;
+	victim->dead = s->o.c.sick_disk; /* it will not boot */
+	give_victim_up(s);
 }
 
 void one_death_step(struct sim *s)
@@ -430,6 +455,8 @@ void one_death_step(struct sim *s)
 	}
 	if (s->o.c.lost_disks || s->o.c.sick_disk)
 		note_doom(s);
+	if (s->o.c.bad_cable)
+		note_lapse(s);
 	check_leases(s);
 	if (s->o.c.one_restart)
 		check_votes(s);

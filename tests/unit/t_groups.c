@@ -330,6 +330,65 @@ static void who_waits_in_vain_displaces_nobody(void)
 	UNIT_EQUAL(g.slots[3].plan.node, 2);
 }
 
+/* Node 4 had the first group, and has left the view. The second one is online on node 2, the only other owner of both. */
+static void lose_the_first(struct qd_groups_context *t, bool apart)
+{
+	struct qd_groups *g = t->g;
+	const struct qd_group_msg online = {.group = 2, .is = QD_GROUP_IS_ONLINE, .token = 7};
+	begin_leading(t);
+	g->count = 2;
+	for (uint16_t i = 0; i < g->count; i++)
+		g->slots[i] = (struct qd_group_slot){.id = i + 1u,
+						     .number = i,
+						     .known = true,
+						     .wanted = true,
+						     .owners = qd_set_of(2) | qd_set_of(4),
+						     .priority = i == 0 ? 3000 : 1000};
+	qd_groups_set_add(apart ? &g->slots[1].apart : &g->slots[1].after, 0);
+	qd_constraint_configure(g);
+	g->slots[0].plan.from = 4;
+	g->lease.expires_at = qd_mono_add(t->now, qd_span_ms(2000));
+	g->lease.free_at = qd_mono_add(t->now, qd_span_ms(5000));
+	for (uint32_t i = 0; i < g->count; i++)
+		for (uint32_t from = 2; from <= 3; from++)
+			qd_scheduler_status(t, from, &(struct qd_group_msg){.group = i + 1});
+	qd_scheduler_status(t, 2, &online);
+}
+
+static uint32_t second_node_at(struct qd_groups_context *t, struct qd_mono now)
+{
+	t->now = now;
+	t->out->count = t->out->send_count = 0;
+	qd_scheduler_tick(t);
+	return t->g->slots[1].plan.node;
+}
+
+static void nothing_stops_for_what_may_return(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
+	for (int apart = 0; apart <= 1; apart++) {
+		unit_case(apart ? "it has to make room" : "it runs after that one");
+		lose_the_first(&t, apart != 0);
+		UNIT_EQUAL(second_node_at(&t, t.now), 2);
+		UNIT_EQUAL(second_node_at(&t, (struct qd_mono){g.lease.expires_at.ns - 1}), 2);
+		UNIT_EQUAL(second_node_at(&t, g.lease.expires_at), 0);
+	}
+	unit_case("that one is recovered early");
+	lose_the_first(&t, false);
+	g.slots[0].recovers = true;
+	UNIT_EQUAL(second_node_at(&t, t.now), 0);
+	unit_case("an operator has stopped that one");
+	lose_the_first(&t, false);
+	g.slots[0].wanted = false;
+	UNIT_EQUAL(second_node_at(&t, t.now), 0);
+	unit_case("that one has ended on a member");
+	lose_the_first(&t, false);
+	g.slots[0].plan.from = 3;
+	UNIT_EQUAL(second_node_at(&t, t.now), 0);
+}
+
 /* The second group waits for the first, which starts on node 1. It is apart from the third. */
 static void a_target_does_not_follow_the_load(void)
 {
@@ -910,6 +969,8 @@ static const struct unit_test TESTS[] = {
 	{"what is left of a plan is not due when its leader leads no more", half_a_plan_is_dropped},
 	{"a group that waits for one without an owner displaces no other",
 	 who_waits_in_vain_displaces_nobody},
+	{"no group stops for one whose node has left the view and may still have its lease",
+	 nothing_stops_for_what_may_return},
 	{"a group that others make room for keeps its target", a_target_does_not_follow_the_load},
 	{"a node that is behind does not show a removed group as online",
 	 a_removed_group_is_not_shown_as_online},

@@ -76,6 +76,15 @@ static struct qd_span stop_time(const struct qd_node *n, struct qd_mono free_at)
 	return steady.ns < most.ns ? steady : most;
 }
 
+/* The wait for nodes outside is their lease, and then their time to stop. */
+static struct qd_mono expiry(const struct qd_times *times, struct qd_mono free_at)
+{
+	const uint64_t stop_ns = (uint64_t)(times->stopped.ns - times->begin_stop.ns);
+	if (qd_mono_is_never(free_at))
+		return free_at;
+	return (struct qd_mono){free_at.ns > stop_ns ? free_at.ns - stop_ns : 0};
+}
+
 void qd_node_lease_get(const struct qd_node *n, struct qd_node_lease *out)
 {
 	const enum qd_group_state state = n->group.state;
@@ -83,6 +92,7 @@ void qd_node_lease_get(const struct qd_node *n, struct qd_node_lease *out)
 			       state == QD_GROUP_STOPPING || state == QD_GROUP_UNKNOWN || n->leftovers, out);
 	out->silent = n->config.has_cluster ? find_silent(n, out) : 0;
 	out->stop_time = stop_time(n, out->free_at);
+	out->expires_at = expiry(&n->config.times, out->free_at);
 	out->adopting = n->adopting;
 	out->out = n->arbiter.state == QD_ARB_RESET;
 	out->ends = !qd_cluster_lease_runs(&n->cluster,
