@@ -153,6 +153,17 @@ rights() {
   [ "$(daemon_of 2)" = "$next" ]
 }
 
+@test "a node that may only join refuses a restart, which would let it form a cluster" {
+  cat "$T/groups" >>"$T/n2/conf.yaml"
+  supervise 2 --prevent-quorum
+  api=(curl -sS --unix-socket "$T/n2/run/api.sock")
+  tgt_wait 30 "${api[@]}" --fail http://localhost/v1/status
+  first=$(daemon_of 2)
+  run -0 "${api[@]}" -d '{}' http://localhost/v1/nodes/beta/restart
+  [[ $output == *'started with --prevent-quorum there, and has not joined yet'* ]]
+  [ "$(daemon_of 2)" = "$first" ]
+}
+
 @test "a runner without its quorumd does not take the socket back from the next quorum-api" {
   groups_start 1 2 3
   tgt_wait 30 is 1 web "online on beta"
