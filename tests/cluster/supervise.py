@@ -48,6 +48,7 @@ def supervise(command):
     signal.signal(signal.SIGCHLD, lambda *_: None)
     signal.set_wakeup_fd(wake)
     while run(command, notify, ended) not in CLEAN:
+        print('supervise.py: the main process has failed', file=sys.stderr, flush=True)
         time.sleep(RESTART_S)
 
 

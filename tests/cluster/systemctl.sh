@@ -17,12 +17,19 @@ supervise() {
 
 signal() { pkill "-$1" --oldest --exact quorumd; }
 is_active() { [ -e /run/quorumd.active ]; }
+failures() { grep -c '^supervise.py: the main process has failed' /var/lib/journal; }
 
 start() {
+  local before
   is_active && return
+  : >>/var/lib/journal
+  before=$(failures)
   : >/run/quorumd.active
   supervise
-  until quorumctl status >/dev/null 2>&1 || [ $? != 3 ]; do is_active || exit 1; sleep 0.05; done
+  until quorumctl status >/dev/null 2>&1 || [ $? != 3 ]; do
+    if ! is_active || [ "$(failures)" != "$before" ]; then echo "systemctl: quorumd has failed" >&2 && exit 1; fi
+    sleep 0.05
+  done
 }
 
 stop() {
