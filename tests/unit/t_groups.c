@@ -389,6 +389,32 @@ static void nothing_stops_for_what_may_return(void)
 	UNIT_EQUAL(second_node_at(&t, t.now), 0);
 }
 
+/* The first group is online on node 2, by its last report. The second one runs after it, on node 3. */
+static void a_silent_base_is_not_built_on(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
+	begin_leading(&t);
+	g.count = 2;
+	for (uint16_t i = 0; i < g.count; i++)
+		g.slots[i] = (struct qd_group_slot){.id = i + 1u,
+						    .number = i,
+						    .known = true,
+						    .wanted = true,
+						    .owners = qd_set_of(i + 2u)};
+	qd_groups_set_add(&g.slots[1].after, 0);
+	qd_constraint_configure(&g);
+	for (uint32_t i = 0; i < g.count; i++)
+		for (uint32_t from = 2; from <= 3; from++)
+			qd_scheduler_status(&t, from, &(struct qd_group_msg){.group = i + 1});
+	qd_scheduler_status(&t, 2, &(struct qd_group_msg){.group = 1, .is = QD_GROUP_IS_ONLINE, .token = 7});
+	g.lease.silent = qd_set_of(2);
+	UNIT_EQUAL(second_node_at(&t, t.now), 0);
+	g.lease.silent = 0;
+	UNIT_EQUAL(second_node_at(&t, t.now), 3);
+}
+
 /* The second group waits for the first, which starts on node 1. It is apart from the third. */
 static void a_target_does_not_follow_the_load(void)
 {
@@ -549,6 +575,24 @@ static void maintenance_is_shown_while_others_look(void)
 	s->maintenance_end = QD_MAINTENANCE_END_AWAITS_CHANGE;
 	say(&t, BEST, QD_GROUP_IS_STOPPING, QD_WHY_NONE);
 	UNIT_EQUAL(s->shown.why, QD_WHY_MAINTENANCE);
+}
+
+/* Node 3 only probes, and repeats the token that named node 2. */
+static void a_probe_is_not_taken_for_the_owner(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
+	const struct qd_group_msg probes = {
+		.group = GROUP, .is = QD_GROUP_IS_STARTING, .why = QD_WHY_MAINTENANCE, .token = 7};
+	const struct qd_group_msg runs = {.group = GROUP, .is = QD_GROUP_IS_ONLINE, .token = 7};
+	begin_leading(&t);
+	qd_scheduler_status(&t, 3, &probes);
+	qd_scheduler_status(&t, BEST, &runs);
+	qd_scheduler_status(&t, 3, &probes);
+	out.count = out.send_count = 0;
+	qd_scheduler_tick(&t);
+	UNIT_EQUAL(g.slots[0].shown.node, BEST);
 }
 
 static void maintenance_keeps_its_decision(void)
@@ -971,6 +1015,8 @@ static const struct unit_test TESTS[] = {
 	 who_waits_in_vain_displaces_nobody},
 	{"no group stops for one whose node has left the view and may still have its lease",
 	 nothing_stops_for_what_may_return},
+	{"no group starts after one whose node is silent", a_silent_base_is_not_built_on},
+	{"of two copies with one token, the one in maintenance loses", a_probe_is_not_taken_for_the_owner},
 	{"a group that others make room for keeps its target", a_target_does_not_follow_the_load},
 	{"a node that is behind does not show a removed group as online",
 	 a_removed_group_is_not_shown_as_online},
