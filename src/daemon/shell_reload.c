@@ -35,7 +35,6 @@ static void apply_reload(struct qd_shell *s, struct qd_validation *r)
 {
 	if (s->net != NULL)
 		qd_shell_reload_cluster(s, r);
-	qd_keyfile_wipe(&r->keys);
 	if (r->status != 0) {
 		for (uint32_t i = 0; i < r->messages.count && i < QD_CONF_MESSAGES_MAX; i++)
 			qd_shell_log(QD_LEVEL_ERROR, "reload: %s", r->messages.text[i]);
@@ -55,14 +54,19 @@ static void apply_reload(struct qd_shell *s, struct qd_validation *r)
 		qd_conf_apply_live(&s->conf, &r->conf);
 		qd_shell_apply_times(s);
 	}
-	explicit_bzero(&r->conf.chap, sizeof r->conf.chap);
 }
 
 void qd_shell_reload(struct qd_shell *s)
 {
 	struct qd_validation *r = qd_validator_done(s->validator, QD_VALIDATOR_RELOAD, s->now);
-	if (r != NULL)
-		apply_reload(s, r);
+	if (r != NULL) {
+		if (s->restart_awaits_file && !s->reload_is_due)
+			qd_shell_restart_if_usable(s, r);
+		else
+			apply_reload(s, r);
+		qd_keyfile_wipe(&r->keys);
+		explicit_bzero(&r->conf.chap, sizeof r->conf.chap);
+	}
 	if (r != NULL && !s->reload_is_due)
 		(void)sd_notify(0, "READY=1");
 	if (s->reload_is_due)

@@ -72,9 +72,25 @@ struct qd_control_reply qd_shell_restart_by_order(struct qd_shell *s)
 		return (struct qd_control_reply){QD_REPLY_FAILED,
 						 "quorum-reexec has ended there: use systemctl kill "
 						 "--kill-whom=main --signal=USR2 quorumd"};
-	on_restart(s, SIGUSR2);
+	s->restart_awaits_file = s->reload_is_due = true;
 	s->replied_by = qd_mono_add(qd_clock_now(), qd_span_ms(REPLY_MS));
 	return (struct qd_control_reply){.reply = QD_REPLY_DONE};
+}
+
+/* A next start that fails would take the groups with it. */
+void qd_shell_restart_if_usable(struct qd_shell *s, const struct qd_validation *file)
+{
+	s->restart_awaits_file = false;
+	if (file->status == 0 && file->next_keys_why[0] == '\0') {
+		on_restart(s, SIGUSR2);
+		return;
+	}
+	for (uint32_t i = 0; file->status != 0 && i < file->messages.count && i < QD_CONF_MESSAGES_MAX; i++)
+		qd_shell_log(QD_LEVEL_ERROR, "%s", file->messages.text[i]);
+	if (file->status == 0)
+		qd_shell_log(QD_LEVEL_ERROR, "key_file: %s", file->next_keys_why);
+	qd_shell_log(QD_LEVEL_ERROR, "the restart is called off: correct %s, and order it again",
+		     s->conf_file);
 }
 
 struct qd_control_reply qd_shell_stop_by_order(struct qd_shell *s)

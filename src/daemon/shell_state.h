@@ -46,7 +46,8 @@ struct qd_shell {
 	bool reload_is_due;	 /* SIGHUP, and the validator has not been asked yet */
 	struct qd_mono
 		replied_by; /* a restart that was ordered waits until its reply has left; 0: it was a signal */
-	bool restarts;	    /* it leaves the groups to the next start */
+	bool restart_awaits_file; /* it is ordered, and the validator reads what the next start would */
+	bool restarts;		  /* it leaves the groups to the next start */
 	struct qd_restart restart;
 	struct qd_reexec reexec;
 	bool runner_lost;
@@ -201,6 +202,7 @@ void qd_shell_dump_steps(const struct qd_shell *s); /* writes the flight recorde
 int qd_shell_watch_signals(struct qd_shell *s); /* 0 or a negative errno */
 /* As SIGUSR2, but quorumd ends with a status that its unit counts as a success. */
 struct qd_control_reply qd_shell_restart_by_order(struct qd_shell *s);
+void qd_shell_restart_if_usable(struct qd_shell *s, const struct qd_validation *file);
 struct qd_control_reply qd_shell_stop_by_order(struct qd_shell *s);
 /* Begins the shutdown that was ordered once its reply has left. When that is due; QD_NEVER: it is not. */
 struct qd_mono qd_shell_poll_stop(struct qd_shell *s);

@@ -153,6 +153,26 @@ rights() {
   [ "$(daemon_of 2)" = "$next" ]
 }
 
+@test "a restart is called off if the next start could not use the node's file, or its key file" {
+  supervise 2
+  views_start 1 3
+  tgt_wait 30 sees 1 3
+  { ctl 1 config show && cat "$T/groups"; } | ctl 1 config apply - --yes
+  tgt_wait 30 is 1 web "online on beta"
+  first=$(daemon_of 2)
+  cp "$T/n2/conf.yaml" "$T/good"
+  for typo in 's/^log:/lgo:/@conf.yaml:.*lgo' 's/key$/kye/@key_file: .*kye'; do
+    sed "${typo%@*}" "$T/good" >"$T/n2/conf.yaml"
+    : >"$T/n2/log"
+    curl -sS --fail --unix-socket "$T/n1/run/api.sock" -d '{}' http://localhost/v1/nodes/beta/restart
+    tgt_wait 30 grep 'the restart is called off' "$T/n2/log"
+    grep "${typo#*@}" "$T/n2/log"
+    [ "$(daemon_of 2)" = "$first" ]
+  done
+  cp "$T/good" "$T/n2/conf.yaml"
+  ctl 1 node restart beta
+}
+
 @test "a node that may only join refuses a restart, which would let it form a cluster" {
   cat "$T/groups" >>"$T/n2/conf.yaml"
   supervise 2 --prevent-quorum

@@ -101,6 +101,11 @@ static int reload(struct qd_validator *v, struct qd_validation *r)
 	if (v->key_file[0] != '\0')
 		(void)qd_keyfile_read(v->key_file, &r->keys, r->keys_why); /* `keys` tells */
 	const int rc = qd_shell_config_load(v->file, &r->conf, &r->messages);
+	struct qd_keyfile next = {0};
+	if (rc != 0 || r->conf.key_file[0] == '\0' ||
+	    qd_keyfile_read(r->conf.key_file, &next, r->next_keys_why) == 0)
+		r->next_keys_why[0] = '\0';
+	qd_keyfile_wipe(&next);
 	return rc != 0 || r->conf.has_cluster
 		       ? rc
 		       : qd_conf_load_change(v->file, NULL, 0, &v->accepted, &r->conf, &r->messages);

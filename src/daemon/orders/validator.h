@@ -51,6 +51,7 @@ struct qd_validation {
 	/* With RELOAD, whatever the status: the key file, for the caller to wipe. It has no keys if it cannot be used. */
 	struct qd_keyfile keys;
 	char keys_why[QD_KEYFILE_WHY_MAX];
+	char next_keys_why[QD_KEYFILE_WHY_MAX]; /* not empty: a start could not use the key_file of `conf` */
 };
 /* NULL: no result yet. With STORED the real result follows a timeout: that text stays in force, and nobody asks again. */
 struct qd_validation *qd_validator_done(struct qd_validator *v, enum qd_validator_slot which,

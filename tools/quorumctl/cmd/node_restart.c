@@ -51,7 +51,8 @@ static bool is_settled(const struct sight *s, const char *name, const struct sig
 	else if (!qd_prop_true(node, "member") || !qd_prop_true(node, "has_vote"))
 		(void)snprintf(why, TEXT_BYTES, "%s is not a member", name);
 	else if (old != NULL && qd_prop_number(node, "incarnation") <= qd_prop_number(old, "incarnation"))
-		(void)snprintf(why, TEXT_BYTES, "%s has not restarted", name);
+		(void)snprintf(why, TEXT_BYTES,
+			       "%s has not restarted, and \"quorumctl log\" there names the cause", name);
 	else if (!json_is_string(json_object_get(node, "version")) && old != NULL)
 		(void)snprintf(why, TEXT_BYTES, "%s has not told its version", name);
 	for (size_t i = 0; why[0] == '\0' && i < json_array_size(groups); i++) {
