@@ -105,7 +105,7 @@ static bool begin(struct qd_draft *d, const struct qd_splice *in_force, const st
 	for (const struct qd_table_group *g = first; g < end; g++) {
 		const char *node = d->fresh.nodes[g->instance].name;
 		const bool was_changed = held != NULL && !is_listed(held, node);
-		if (!restarts(d, g, first) || !(was_changed || runs(d, g)))
+		if (!was_changed && !(restarts(d, g, first) && runs(d, g)))
 			continue;
 		const bool now = was_changed || json_array_size(watched) == 0;
 		(void)json_array_append_new(

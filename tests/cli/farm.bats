@@ -152,6 +152,15 @@ edited() {
   ctl 1 config rollback --yes
   ctl 3 config show | diff - "$T/before"
 
+  sed '/server:/s|/agent|/broken|' "$T/before" >"$T/bad"
+  for _ in first repeated; do
+    run -1 ctl 1 config apply "$T/bad" --yes
+    [[ $output == *'the change stops at web@alpha'* ]]
+    serves beta gamma
+  done
+  ctl 1 config apply "$T/before" --yes
+  tgt_wait 30 serves alpha beta gamma
+
   run -1 edited "/server:/s|/agent|/broken|"
   ctl 1 config rollback --yes
   tgt_wait 30 serves alpha beta gamma
