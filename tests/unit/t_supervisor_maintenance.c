@@ -83,6 +83,15 @@ static void ends_maintenance_early(void)
 	}
 }
 
+static bool has_no_call(const void *context)
+{
+	const struct qd_instance *instance = context;
+	for (uint32_t i = 0; i < instance->lifecycle.count; i++)
+		if (instance->operations[i].child.pid != 0)
+			return false;
+	return true;
+}
+
 static void ends_maintenance_before_the_handover(void)
 {
 	begin();
@@ -96,6 +105,8 @@ static void ends_maintenance_before_the_handover(void)
 	send_table();
 	turn_once();
 	UNIT_OK(of("web")->group.is != QD_GROUP_IS_OFFLINE);
+	until(has_no_call, supervisor->list[0],
+	      "the end of its probes"); /* a runner never begins beside one */
 	supervisor->has_swept = true;
 	qd_instance_begin(supervisor->list[0], rig_now());
 	becomes("web", QD_GROUP_IS_ONLINE, 0);
