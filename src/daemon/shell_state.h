@@ -200,7 +200,7 @@ void qd_shell_dump_steps(const struct qd_shell *s); /* writes the flight recorde
 
 /* shell_signals.c */
 int qd_shell_watch_signals(struct qd_shell *s); /* 0 or a negative errno */
-/* As SIGUSR2, but quorumd ends with a status that its unit counts as a success. */
+/* As SIGUSR2, once the validator has found the file usable. quorum-reexec becomes the next quorumd. */
 struct qd_control_reply qd_shell_restart_by_order(struct qd_shell *s);
 void qd_shell_restart_if_usable(struct qd_shell *s, const struct qd_validation *file);
 struct qd_control_reply qd_shell_stop_by_order(struct qd_shell *s);
