@@ -118,7 +118,7 @@ class Adoption(many.Many):
 
     def online(self, asked, node):
         try:
-            shown = asked.api('GET', '/v1/groups').get('groups', [])
+            shown = asked.request('GET', '/v1/groups').get('groups', [])
         except (OSError, http.client.HTTPException):  # between two of quorum-api
             return False
         return shown and all((g['state'], g['node']) == ('online', node) for g in shown)

@@ -87,7 +87,7 @@ class Operator:
             (['maintenance', 'off', other], None, None)])
 
     def post(self, node, route, body):
-        self.answers[node.api('POST', '/v1/' + route, body).get('done') is True] += 1
+        self.answers[node.request('POST', '/v1/' + route, body).get('done') is True] += 1
 
     def edited(self, text):
         """An earlier text; or other groups, as of a file that knows nothing of orders; or another name or version."""
@@ -101,7 +101,7 @@ class Operator:
             re.sub(r'"VERSION": "\d+"', '"VERSION": "%d"' % self.random.randrange(3), text, count=1)])
 
     def edit(self, node, by_api):
-        now = node.api('GET', '/v1/config')
+        now = node.request('GET', '/v1/config')
         if 'configuration' not in now:
             return
         text = self.edited(now['text'])

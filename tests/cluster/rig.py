@@ -303,7 +303,8 @@ class Node:
             self.process.wait()
             self.process = None
 
-    def api(self, method, path, body=None):
+    def request(self, method, path, body=None):
+        """Raises OSError if no quorum-api listens."""
         connection = LocalConnection(os.path.join(self.folder, 'run', 'api.sock'), 20)
         try:
             connection.request(method, path, body=None if body is None else json.dumps(body))
@@ -311,9 +312,18 @@ class Node:
         finally:
             connection.close()
 
+    def api(self, method, path, body=None):
+        """As request(), but waits for quorum-api: quorumd may join the cluster before that listens."""
+        def answer():
+            try:
+                return [self.request(method, path, body)]
+            except (FileNotFoundError, ConnectionRefusedError):  # nothing was sent
+                return None
+        return wait_for(answer, 20000, 'quorum-api on ' + self.name)[0]
+
     def status(self):
         try:
-            return self.api('GET', '/v1/status')
+            return self.request('GET', '/v1/status')
         except (OSError, ValueError, http.client.HTTPException):
             return None
 

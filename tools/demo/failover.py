@@ -75,10 +75,7 @@ class Demo:
     @staticmethod
     def groups(node: Any) -> list[dict[str, Any]]:
         """As the node sees them."""
-        try:
-            return list(node.api('GET', '/v1/groups').get('groups', []))
-        except (FileNotFoundError, ConnectionRefusedError):  # its quorum-api is still starting
-            return []
+        return list(node.api('GET', '/v1/groups').get('groups', []))
 
     def wait_for(self, **places: str) -> None:
         """The groups to be there, and to answer the client."""

@@ -334,7 +334,7 @@ class Lab(many.Many):
         def done():
             for node in self.nodes.values():
                 try:
-                    answers.append(node.api('POST', '/v1/' + path, body or {}))
+                    answers.append(node.request('POST', '/v1/' + path, body or {}))
                 except (OSError, ValueError, http.client.HTTPException):
                     continue
                 if answers[-1].get('done'):
