@@ -459,7 +459,7 @@ bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_g
 	else if (qd_why_group_is_outdated(g, i))
 		explain(&a,
 			"Group %s has the previous settings of its farm. If their change has stopped, "
-			"correct it, or run \"quorumctl config rollback\".",
+			"correct it or set it back with \"quorumctl resource set\".",
 			a.name);
 	if (qd_control_group_shown(g, i) == QD_GROUP_IS_PARTIAL)
 		explain_stopped(&a);
