@@ -20,7 +20,7 @@ const char *qd_group_why_text(enum qd_group_why why)
 		"it must run apart from another group",
 		"other groups must stop first",
 		"waits for another group",
-		"groups that run after it stop first",
+		"groups that run after it have not stopped yet",
 		"it cannot run where its colocated groups are",
 		"it failed more often than failover_threshold allows",
 		"its disks are taken over, but its former owner may still run the rest",

@@ -138,6 +138,11 @@ static void check_move(struct qd_watch *w, const json_t *group)
 	if (f != NULL)
 		(void)snprintf(why, sizeof(why), ": %s failed on %s: %s", qd_text_at(f, "resource"),
 			       qd_text_at(f, "node"), qd_text_at(f, "text"));
+	else
+		(void)snprintf(
+			why, sizeof(why),
+			"; no failed start is known: \"quorumctl config history\" shows whether another "
+			"move came in between");
 	if (w->to != NULL && strcmp(node, w->to) != 0)
 		add(w->complaints,
 		    json_sprintf("it did not start on %s, and runs on %s%s", w->to, node, why));

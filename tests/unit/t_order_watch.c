@@ -53,7 +53,28 @@ static void a_drain_ends(void)
 	qd_watch_free(&w);
 }
 
+static json_t *web_on(const char *node, int token)
+{
+	return json_pack("[{s:s,s:s,s:s,s:s,s:b,s:i}]", "name", "web", "state", "online", "node", node,
+			 "wanted", "online", "good", true, "token", token);
+}
+
+static void a_move_is_overtaken(void)
+{
+	struct qd_watch w = {
+		.verb = QD_VERB_GROUP_MOVE, .name = "web", .to = "beta", .before = web_on("alpha", 1)};
+	json_t *groups = web_on("gamma", 3);
+	UNIT_OK(qd_watch_take(&w, groups));
+	UNIT_EQUAL(w.result, QD_RESULT_FAILED);
+	UNIT_TEXT(json_string_value(json_array_get(w.complaints, 0)),
+		  "it did not start on beta, and runs on gamma; no failed start is known: \"quorumctl config "
+		  "history\" shows whether another move came in between");
+	json_decref(groups);
+	qd_watch_free(&w);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a move that ends elsewhere without a failure points to other orders", a_move_is_overtaken},
 	{"a drain waits for a long start, and a minute for a group in which nothing starts", a_drain_ends},
 	{"an order ends with the reason after a minute in which a resource only waits", a_wait_ends_it},
 	{"a start may take as long as it needs, also after a wait", a_long_start_does_not},

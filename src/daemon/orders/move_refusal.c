@@ -115,6 +115,9 @@ void qd_move_refusal_text(const struct qd_move_refusal *r, char *to, size_t cap_
 	} else if (qd_constraint_is_left_alone(g, s)) {
 		explain(&w, "%s is in maintenance on %s: \"quorumctl maintenance off %s\" first", name,
 			r->conf->nodes[s->maintenance].name, r->conf->nodes[s->maintenance].name);
+	} else if (s->plan.node == 0 && s->shown.why == QD_WHY_MOVES) {
+		explain(&w, "%s is moving already, or a node is probing it: try again when it is online",
+			name);
 	} else if (s->plan.node == 0) {
 		explain(&w, "%s runs nowhere: %s", name, qd_group_why_text((enum qd_group_why)s->shown.why));
 	} else if ((s->plan.stuck & ~qd_set_of(s->plan.node)) != 0) {
