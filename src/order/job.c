@@ -325,6 +325,18 @@ static const char *leftover(const struct qd_job *j, const char *state)
 	return NULL;
 }
 
+/* The order has found one of its groups in maintenance on the node. */
+static bool is_maintained(const struct qd_job *j)
+{
+	const json_t *groups = json_object_get(j->groups, "groups");
+	for (size_t i = 0; i < json_array_size(groups); i++) {
+		const json_t *g = json_array_get(groups, i);
+		if (strcmp(qd_text_at(g, "maintenance"), node_of(j)) == 0 && concerns(j, g))
+			return true;
+	}
+	return false;
+}
+
 static json_t *print_maintenance(const struct qd_job *j)
 {
 	const uint32_t count = j->draft->count;
@@ -335,11 +347,10 @@ static json_t *print_maintenance(const struct qd_job *j)
 			"%s is in maintenance on %s. \"quorumctl maintenance off --group %s\" ends it", only,
 			node_of(j), only);
 	if (only != NULL && count == 0)
-		return json_sprintf(
-			j->verb == QD_VERB_MAINTENANCE_ON
-				? "nothing is changed: %s does not run on %s, or is in maintenance already"
-				: "%s is not in maintenance on %s",
-			only, node_of(j));
+		return json_sprintf(j->verb == QD_VERB_MAINTENANCE_OFF ? "%s is not in maintenance on %s"
+				    : is_maintained(j)		       ? "%s is in maintenance on %s already"
+						       : "nothing is changed: %s does not run on %s",
+				    only, node_of(j));
 	if (j->verb == QD_VERB_MAINTENANCE_OFF)
 		return count == 0 ? json_sprintf("nothing is in maintenance on %s", node_of(j))
 				  : json_sprintf("%u group%s supervised again on %s", count, are, node_of(j));
@@ -431,7 +442,7 @@ static void take_flaps(struct qd_job *j, json_t *document)
 	const bool flaps = strcmp(qd_text_at(node, "unfit"), "flaps") == 0;
 	(void)json_array_append_new(
 		j->lines, json_sprintf(flaps ? "node %s is paused and resumed, so that it counts as fit again"
-					     : "node %s is not paused already",
+					     : "node %s is not paused",
 				       node_of(j))); /* seen */
 	if (flaps)
 		draft_step(j, true);

@@ -37,6 +37,8 @@ maintained() {
   run -0 ctl 3 maintenance on --group web
   [[ $output == *'maintenance off --group web'* ]]
   [ "$(maintained)" = web ]
+  run -0 ctl 3 maintenance on --group web
+  [[ $output == *'web is in maintenance on beta already'* ]]
   run -0 ctl 3 maintenance on alpha --group mail
   [[ $output == *'mail does not run on alpha'* ]]
   rm "$T/runs.web.web.beta" "$T/runs.mail.mail.beta"
@@ -88,4 +90,16 @@ has_status_line() {
   run -2 ctl 3 cluster stop --yes
   run -2 ctl 3 cluster start
   [[ $output == *'there is no quorum'* ]]
+}
+
+@test "with the node of a maintenance down, no advice is a command that must fail" {
+  ctl 3 maintenance on --group web
+  ctl 3 config show | sed 's/maintenance: beta/maintenance: ending beta/' >"$T/ending"
+  node_stop 2 KILL
+  tgt_wait 30 eval "ctl 3 why | grep 'which is not a member'"
+  run -1 ctl 3 maintenance on --group web
+  [[ $output == *'in maintenance on beta, which is not a member: it may run there'* ]]
+  ctl 3 config apply "$T/ending" --yes
+  tgt_wait 30 has_status_line 3 'Start quorumd there, and run'
+  ctl 3 maintenance off beta --is-off
 }

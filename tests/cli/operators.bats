@@ -180,7 +180,7 @@ runs_on() {
   [ "$status" -eq 0 ]
   run ctl $A node resume "${NAMES[$LEADER]}"
   [ "$status" -eq 0 ]
-  [[ $output == *"is not paused already"* ]]
+  [[ $output == *"is not paused"* ]]
   run ctl $B node pause "${NAMES[$last]}" --drain
   echo "$output"
   [ "$status" -eq 0 ]

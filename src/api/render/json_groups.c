@@ -375,10 +375,12 @@ bool qd_json_warn_maintenance(const struct qd_control_snapshot *s, const struct 
 				 : 0;
 	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id)) {
 		const char *name = qd_why_name(s, id);
+		const bool is_member = qd_set_has(s->views.members, id);
 		qd_json_warn(warnings, "maintenance", json_string(name),
 			     "The maintenance on %s has not ended: while that node is away, no other one "
-			     "starts its groups. Run \"quorumctl maintenance off %s\" again.",
-			     name, name);
+			     "starts its groups. %s \"quorumctl maintenance off %s\" again%s.",
+			     name, is_member ? "Run" : "Start quorumd there, and run", name,
+			     is_member ? "" : "; if that machine is powered off, add --is-off");
 	}
 	return nodes != 0;
 }

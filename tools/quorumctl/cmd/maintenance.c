@@ -45,8 +45,12 @@ static int order_their_nodes(enum qd_verb verb, const json_t *groups, const stru
 		qd_print(stderr, "%s is %sin maintenance", what, s->group != NULL ? "not " : "");
 		return 0;
 	}
-	qd_ctl_complain("%s: %s runs%s, so nothing is put into maintenance", edit.command, what,
-			s->group != NULL ? " nowhere" : "");
+	const char *trouble = s->group != NULL ? qd_text_at(json_array_get(groups, 0), "text") : "";
+	if (trouble[0] != '\0')
+		qd_ctl_complain("%s: nothing is put into maintenance. %s", edit.command, trouble);
+	else
+		qd_ctl_complain("%s: %s runs%s, so nothing is put into maintenance", edit.command, what,
+				s->group != NULL ? " nowhere" : "");
 	return QD_CTL_DEGRADED;
 }
 
