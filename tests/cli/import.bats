@@ -154,6 +154,7 @@ storage_of_a_node() {
   run -74 quorumctl import pacemaker absent.xml
   import 78 's|</nodes>||' 'mismatched tag'
   import 78 '1s/.*/<!DOCTYPE cib>/' DOCTYPE
+  import 78 '1s/.*/Cluster Name: shop/' 'cib.xml:1: refused: expected the XML that "cibadmin --query" prints'
   import 78 "s|<status>|&$(printf '<a>%.0s' {1..31})|" '32 levels'
   echo 'totem {' >corosync.conf
   import 78 '' 'corosync.conf:2: refused: expected "}"'

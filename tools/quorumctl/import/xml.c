@@ -99,7 +99,8 @@ bool qd_xml_parse(struct qd_xml_document *d, const char *text, size_t len_bytes)
 	if (len_bytes > QD_XML_BYTES_MAX)
 		d->error = "expected at most 16 MiB, found more";
 	else if (XML_Parse(r.parser, text, (int)len_bytes, XML_TRUE) != XML_STATUS_OK && d->error == NULL)
-		d->error = XML_ErrorString(XML_GetErrorCode(r.parser));
+		d->error = d->count == 0 ? "expected the XML that \"cibadmin --query\" prints, found no XML"
+					 : XML_ErrorString(XML_GetErrorCode(r.parser));
 	d->error_line = (uint32_t)QD_XML_LINE_NUMBER(r.parser);
 	XML_ParserFree(r.parser);
 	return d->error == NULL;
