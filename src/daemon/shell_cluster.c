@@ -378,7 +378,8 @@ void qd_shell_reload_cluster(struct qd_shell *s, const struct qd_validation *r)
 		qd_shell_log(QD_LEVEL_ERROR, "%s: the old keys stay",
 			     r->keys_why[0] != '\0' ? r->keys_why : "the key file is not read in time");
 	} else if (!qd_shell_net_rekey(s->net, &r->keys)) {
-		qd_shell_log(QD_LEVEL_ERROR, "%s: it is another cluster's: the old keys stay",
+		qd_shell_log(QD_LEVEL_ERROR,
+			     "%s: it is another cluster's: the old keys stay until quorumd is restarted",
 			     s->conf.key_file);
 	} else {
 		qd_rpc_set_keys(s->rpc, &r->keys);

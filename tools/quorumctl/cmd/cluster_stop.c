@@ -130,7 +130,7 @@ int qd_ctl_cluster_stop_run(int argc, char **argv)
 	if (status == 0)
 		status = stop_daemons(&a, json_object_get(s, "nodes"));
 	if (status == 0 && !a.json)
-		(void)puts("The machines can be switched off in any order. When quorumd runs again, "
+		(void)puts("The machines can be shut down in any order. When quorumd runs again, "
 			   "\"quorumctl cluster start\" starts the groups.");
 	json_decref(all);
 	json_decref(s);
