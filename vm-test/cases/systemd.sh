@@ -36,7 +36,8 @@ survive() {
 upgrade='sh /root/quorumd.prerm upgrade &&
   (for f in /usr/local/sbin/quorumd /usr/local/libexec/quorumd/* /usr/lib/ocf/resource.d/quorumd/* /etc/systemd/system/quorumd.service; do
     cp -p $f $f.dpkg-new && mv $f.dpkg-new $f || exit; done) && sh /root/quorumd.postinst configure'
-runs_old_programs() { guest_exec node1 "ls -l /proc/[0-9]*/exe 2>/dev/null | grep 'quorumd.*(deleted)'"; }
+# A quorum-guard is the parent of a service, and ends only with it.
+runs_old_programs() { guest_exec node1 "ls -l /proc/[0-9]*/exe 2>/dev/null | grep 'quorumd.*(deleted)' | grep -v /quorum-guard"; }
 runs_new_programs() { pg_is_up node1 && ! runs_old_programs; }
 
 pg_under_systemd
