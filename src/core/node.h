@@ -91,8 +91,8 @@ void qd_node_has_groups(struct qd_node *n);
 /* With `has_groups` the node's single group stands for all groups. Call before a step, with whether any of them may run
  * here. */
 void qd_node_runs(struct qd_node *n, bool runs);
-/* What its groups add to its news: see struct qd_unfit. */
-void qd_node_has_symptoms(struct qd_node *n, uint32_t flags);
+/* What its groups show of its fitness: see struct qd_unfit. */
+void qd_node_has_symptoms(struct qd_node *n, uint32_t flags, bool is_stranded);
 /* As leader, this node starts something before `free_at` that a node outside the view may have run. */
 void qd_node_takes_over(struct qd_node *n);
 /* All work of an earlier start continues under the lease of this one. The next step sends that lease to the runner. */

@@ -161,6 +161,7 @@
 	  "of nodes that are shut down together, one with a slow stop makes a view alone")                   \
 	X(VOTES_STAY, "M.8", "a node leaves while the stop of another one needs its vote")                   \
 	X(UNFIT_HANDS_OVER, "M.8", "a leader that cannot use the configuration keeps leading")               \
+	X(STRANDED_LEADS, "M.8", "a leader without memory risks its groups for a hand-over")                 \
 	X(UNFIT_LAST, "M.3", "a node that cannot use the configuration proposes before those that can")      \
 	X(FLAGS_BY_FEATURE, "M.2", "a node is sent flags that its program refuses")                          \
 	X(CARRIER_YIELDS, "M.6", "a holder without carrier keeps the vote from a challenger that has one")   \

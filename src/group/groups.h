@@ -262,6 +262,7 @@ struct qd_groups {
 	uint64_t plan_left;	    /* ... and is still to be sent to these */
 	struct qd_mono round_at;
 	uint32_t symptoms; /* for qd_node_has_symptoms() */
+	bool is_stranded;  /* likewise */
 	enum qd_reset_bar reset_bar;
 	struct qd_mono reset_at;   /* from then on, if nothing bars it; 0: no stop is stuck */
 	struct qd_mono drained_by; /* the drain for that has had its time; 0: there is none */

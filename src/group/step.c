@@ -214,7 +214,7 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 	t.is_overtaken = n->for_groups && !qd_links_newest(&n->links, ev->u.message.message);
 	if (!rests)
 		qd_groups_tick(&t, ev, n->for_groups);
-	qd_node_has_symptoms(n, g->symptoms);
+	qd_node_has_symptoms(n, g->symptoms, g->is_stranded);
 	add_relief(g, out);
 	if (is_recovering(g))
 		qd_node_takes_over(n);

@@ -112,7 +112,7 @@ static void order_reset(struct qd_groups_context *context)
 void qd_group_unfit_tick(struct qd_groups_context *context)
 {
 	struct qd_groups *g = context->g;
-	bool blocks = false;
+	bool blocks = false, stays = false;
 	g->symptoms = 0;
 	for (uint32_t i = 0; i < g->count; i++) {
 		struct qd_group_slot *s = &g->slots[i];
@@ -121,7 +121,9 @@ void qd_group_unfit_tick(struct qd_groups_context *context)
 		g->symptoms |= s->cannot_execute ? QD_NEWS_NO_EXEC : 0u;
 		g->symptoms |= s->is == QD_GROUP_IS_STUCK ? QD_NEWS_STOP_STUCK : 0u;
 		blocks = blocks || is_blocked(s);
+		stays = stays || (s->cannot_execute && s->access == QD_ACCESS_LOST && is_at_work(s));
 	}
+	g->is_stranded = stays && !blocks; /* a reset needs the tiebreaker on another node */
 	if (g->drained_by.ns != 0 && drain_rests(g, context->now))
 		note_kept(g);
 	g->reset_bar = blocks ? find_bar(g, is_blocked) : QD_RESET_BAR_USELESS;

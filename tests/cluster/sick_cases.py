@@ -168,7 +168,8 @@ def no_memory(rig, _):
     alpha, beta = rig.nodes[1], rig.nodes[2]
     wait_for(lambda: living(rig) == {'home': 'alpha'}, rig.limit(), 'the group')
     wait_for(lambda: beta.api('GET', '/v1/groups')['groups'][0]['failover'], rig.limit(), 'a node to go to')
-    short = [alpha, beta]
+    short, since = [alpha, beta], rig.now()
+    need(alpha.status()['view']['leader']['id'] == 1, 'alpha does not lead')
 
     def meanwhile(look):
         for node in short:
@@ -177,6 +178,7 @@ def no_memory(rig, _):
     wait_for(lambda: meanwhile(lambda: [node['unfit'] for node in alpha.status()['nodes']] == ['no-exec', 'no-exec', None]),
              rig.limit(), 'both to be unfit')
     quiet(rig, rig.now(), 2 * rig.times.takeover, lambda: meanwhile(lambda: living(rig) == {'home': 'alpha'}))
+    need(not alpha.views(since), 'alpha has risked its group for a new view')
     said = alpha.ctl('why', 'home')[1]
     need('node alpha has run out of memory' in said, said)
     short.pop()

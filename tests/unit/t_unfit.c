@@ -140,7 +140,7 @@ static void one_reset_for_a_group(void)
 
 static void set_symptoms(struct vw *w, uint32_t id, uint32_t flags)
 {
-	qd_node_has_symptoms(&w->node[id].core, flags);
+	qd_node_has_symptoms(&w->node[id].core, flags, false);
 	vw_event(w, id, &(struct qd_event){.kind = QD_EVENT_TIMEOUT});
 	vw_run(w, 5000);
 }
@@ -164,6 +164,30 @@ static void others_must_do_without_it(void)
 	vw_run(w, 30000);
 	UNIT_OK(vw_leader(w) != 0);
 	UNIT_OK(!is_dispensable(w, 1));
+	vw_free(w);
+}
+
+static void leader_keeps_what_cannot_leave(void)
+{
+	begin_stuck();
+	groups.slots[0].is = QD_GROUP_IS_ONLINE;
+	groups.slots[0].cannot_execute = true;
+	UNIT_OK(!resets_at(1000) && !groups.is_stranded);
+	groups.slots[0].access = QD_ACCESS_LOST;
+	UNIT_OK(!resets_at(2000) && groups.is_stranded);
+	groups.slots[1].is = QD_GROUP_IS_STUCK;
+	UNIT_OK(!resets_at(3000) && !groups.is_stranded);
+
+	struct vw *w = vw_settled(3, QD_MODEL_NODE_MAJORITY, false);
+	vw_serve(w, 1);
+	w->node[1].store_hangs = true;
+	qd_node_has_symptoms(&w->node[1].core, QD_NEWS_NO_EXEC, true);
+	vw_run(w, 30000);
+	UNIT_OK(!w->node[1].lapsed);
+	UNIT_EQUAL(vw_leader(w), 1);
+	w->node[1].store_hangs = false;
+	set_symptoms(w, 1, QD_NEWS_NO_EXEC);
+	UNIT_EQUAL(vw_leader(w), 2);
 	vw_free(w);
 }
 
@@ -251,6 +275,7 @@ static void answer_overtakes_news(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"a leader without memory leads on while a group of it cannot leave", leader_keeps_what_cannot_leave},
 	{"a reset does not wait for a group that the stuck one runs after", drain_waits_for_no_base},
 	{"the drain for a reset ends if a group has no room elsewhere", drain_ends_for_a_group_that_stays},
 	{"a member that has stored a change is not stuck, whatever its last news were",

@@ -439,13 +439,13 @@ static uint32_t next_successor(const struct qd_cluster *c)
 }
 
 /* The successor of a leader that is unfit; 0: it stays. A hand-over is a new view. That would cost a member whose store
- * fails its groups, and the single group would stop. */
+ * fails its groups, and the single group would stop. A store without memory may hang at its next write. */
 static uint32_t relieved_by(const struct qd_cluster_context *t)
 {
 	const struct qd_cluster *c = t->c;
 	const bool is_harmless = (c->config.has_groups || !t->runs) && !has_unwritable(c) &&
 				 qd_proposer_view_fits(c, &c->leader.view);
-	if (!is_harmless || !QD_RULE(UNFIT_HANDS_OVER))
+	if (!is_harmless || (c->unfit.is_stranded && QD_RULE(STRANDED_LEADS)) || !QD_RULE(UNFIT_HANDS_OVER))
 		return 0;
 	if (c->condition.bad_config) /* it starts nothing */
 		return fit_successor(c) != 0 ? fit_successor(c) : free_successor(c);

@@ -209,11 +209,12 @@ void qd_node_runs(struct qd_node *n, bool runs)
 	n->rests_until = QD_MONO_ZERO;
 }
 
-void qd_node_has_symptoms(struct qd_node *n, uint32_t flags)
+void qd_node_has_symptoms(struct qd_node *n, uint32_t flags, bool is_stranded)
 {
-	if (flags == n->cluster.unfit.of_groups)
+	if (flags == n->cluster.unfit.of_groups && is_stranded == n->cluster.unfit.is_stranded)
 		return;
 	n->cluster.unfit.of_groups = flags;
+	n->cluster.unfit.is_stranded = is_stranded;
 	n->rests_until = n->due = QD_MONO_ZERO;
 }
 
