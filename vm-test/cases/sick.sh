@@ -136,10 +136,10 @@ throttle() {
   guest_qmp "$1" block_set_io_throttle '{"device": "virtio0", "bps": '"$2"', "bps_rd": 0, "bps_wr": 0, "iops": 0, "iops_rd": 0, "iops_wr": 0}'
 }
 
-# strike MISHAP NAME: a disk is sick for all that is not in memory, so the caches are dropped
+# strike MISHAP NAME [SECONDS]: a disk is sick for all that is not in memory, so the caches are dropped
 strike() {
   case $1 in
-    forks | memory | thrash) guest_exec "$2" "setsid harm $1 $((SICK_S + 10)) </dev/null >/dev/null 2>&1 &" ;;
+    forks | memory | thrash) guest_exec "$2" "setsid harm $1 ${3:-$((SICK_S + 10))} </dev/null >/dev/null 2>&1 &" ;;
     hang) guest_exec "$2" sync && throttle "$2" 1 && guest_exec "$2" "echo 3 >/proc/sys/vm/drop_caches" ;;
     failure)
       guest_exec "$2" sync && guest_qmp "$2" human-monitor-command '{"command-line": "drive_del virtio0"}' &&
@@ -191,14 +191,23 @@ one_is_sick() {
   mend "$1" "$2"
 }
 
+is_unfit() { guest_exec node3 "NO_COLOR=1 quorumctl status | grep '$1 is unfit'"; }
+
+# Guests do not fill their memory in step, and a group rightly moves to an owner that still has some, or has some again.
+# So the other owner runs out first, and recovers last.
 all_are_sick() {
-  local since name service killed restarts=0
+  local since name service killed restarts=0 victims=("${NODES[@]}")
   need "all run on node1" wait_until 200 gather_on node1
+  if [ "$1" = thrash ]; then
+    need "node2: $1" strike "$1" node2 $((2 * SICK_S + 20))
+    need "node2 has run out of memory" wait_until "$SICK_S" is_unfit node2
+    victims=(node1 node3)
+  fi
   since=$EPOCHREALTIME killed=$(oom_kills)
-  for name in "${NODES[@]}"; do need "$name: $1" strike "$1" "$name"; done
+  for name in "${victims[@]}"; do need "$name: $1" strike "$1" "$name"; done
   wait_until $((SICK_S + 10)) has_passed "$since" "$SICK_S"
   # A machine that thrashes holds its services up by itself.
-  [ "$1" != thrash ] || wait_until 90 is_well
+  [ "$1" != thrash ] || wait_until 150 is_well
   for name in "${NODES[@]}"; do check "all, $1: $name is not reset" guest_alive "$name"; done
   for service in "${SERVICES[@]}"; do
     wait_until $SILENT_MAX_S beats "$service"
@@ -222,7 +231,11 @@ for name in "${NODES[@]}"; do need "$name starts" start "$name" "quorumctl clust
 for mishap in ${MISHAPS:-forks memory thrash hang failure}; do
   SICK_S=${LASTS_S[$mishap]}
   for victim in ${VICTIMS:-node1 node2 all}; do
-    if [ "$victim" != all ]; then one_is_sick "$mishap" "$victim"; else all_are_sick "$mishap"; fi
+    if [ "$victim" != all ]; then
+      one_is_sick "$mishap" "$victim"
+    elif [ "$mishap" != memory ]; then # each OOM kill relieves a node, so a leak cannot keep all short at once
+      all_are_sick "$mishap"
+    fi
   done
 done
 check "never on two nodes" /usr/bin/python3 "$VM_HERE/beats.py" judge "$VM_RUN/beats"
