@@ -228,6 +228,8 @@ static void a_leaver_has_missed_a_change(void)
 	UNIT_OK(!qd_regroup_usable(c, 3));
 	c->members[2].news.tag.version--;
 	UNIT_OK(qd_regroup_usable(c, 3));
+	c->members[2].news.tag.version += 2; /* or node 1 has missed one */
+	UNIT_OK(qd_regroup_usable(c, 3));
 	vw_free(w);
 }
 

@@ -167,6 +167,19 @@ static void others_must_do_without_it(void)
 	vw_free(w);
 }
 
+static void same_symptom_outside_the_view(void)
+{
+	struct vw *w = vw_settled(5, QD_MODEL_NODE_MAJORITY, false);
+	w->node[5].store_hangs = true;
+	set_symptoms(w, 1, QD_NEWS_STOP_STUCK);
+	vw_run(w, 30000);
+	UNIT_EQUAL(w->node[1].core.cluster.stored.installed.members, 15);
+	UNIT_OK(is_dispensable(w, 1));
+	set_symptoms(w, 5, QD_NEWS_STOP_STUCK);
+	UNIT_OK(!is_dispensable(w, 1));
+	vw_free(w);
+}
+
 static void leader_keeps_what_cannot_leave(void)
 {
 	begin_stuck();
@@ -275,6 +288,7 @@ static void answer_overtakes_news(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"no reset while a node outside the view has a stuck stop, too", same_symptom_outside_the_view},
 	{"a leader without memory leads on while a group of it cannot leave", leader_keeps_what_cannot_leave},
 	{"a reset does not wait for a group that the stuck one runs after", drain_waits_for_no_base},
 	{"the drain for a reset ends if a group has no room elsewhere", drain_ends_for_a_group_that_stays},
