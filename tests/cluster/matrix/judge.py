@@ -185,6 +185,17 @@ def disturbed(run, group, begin, end):
     return not any(map(throughout, lives_of(records_of(run, group.name))))
 
 
+def is_outside(run, group, node, at):
+    """Whether a sound quorum without that node has another owner of the group."""
+    return any(node not in nodes and nodes & set(group.owners) for nodes in quorums(run, at))
+
+
+def is_written_off(run, group, at):
+    """Whether its copy has been outside for R. The others must take it for ended, however short its pause turns out to be."""
+    node = next((r.node for r in reversed(records_of(run, group.name)) if r.at <= at), None)
+    return all(is_outside(run, group, node, each) for each in changes(run, at - run.still_ms, at))
+
+
 def may_pause(run, group, life, begin, end):
     """Whether this copy had a cause to stand still from `begin` to `end`; or to end, if it has no later record."""
     ended = begin == life.times[-1]
@@ -195,7 +206,7 @@ def may_pause(run, group, life, begin, end):
         return True
     if group.after:
         needed = run.groups[group.after]
-        if disturbed(run, needed, begin - needed.check_ms - run.takeover_ms, end):
+        if disturbed(run, needed, begin - needed.check_ms - run.takeover_ms, end) or is_written_off(run, needed, begin):
             return True
     if not ended and any(h.node == life.node for h in harms_of(run, HELD, group.name, begin, begin + run.still_ms)):
         return True
@@ -205,7 +216,7 @@ def may_pause(run, group, life, begin, end):
         return False
     if not ended or not group.suspends:
         return True
-    return any(life.node not in nodes and nodes & set(group.owners) for at in changes(run, since, end) for nodes in quorums(run, at))
+    return any(is_outside(run, group, life.node, at) for at in changes(run, since, end))
 
 
 def spared(run, group):

@@ -134,6 +134,14 @@ class Spared(Judged):
         self.fails(story().works('a', 0, 10).order(END, 8, 9).works('a', 11, 100))
         self.fails(story().works('a', 0, 100), 'spared')
 
+    def test_it_ends_for_a_group_whose_node_is_cut_off_although_that_resumes_at_once(self):
+        def story():
+            web = Story().group('web', after='app').works('b', 0, 9, group='web').works('b', 10, 100, group='web')
+            return web.works('a', 0, 9).works('a', 9.9, 100, process='0')
+        self.fails(story().harm('a', [CUT], 6, 9.5))
+        self.fails(story().harm('a', [CUT], 8, 9.5), 'spared')
+        self.fails(story().harm('c', [CUT], 6, 9.5), 'spared')
+
 
 class Truth(Judged):
     def test_it_is_said_to_work_on_a_dead_node(self):
