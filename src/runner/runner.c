@@ -292,8 +292,8 @@ bool qd_runner_is_over(const struct qd_runner *r, bool *good)
 	*good = *good && r->script.state == QD_GROUP_SCRIPT_IDLE;
 	if (!r->lost && !r->quitting)
 		return false;
-	const bool reads_output =
-		r->machine.supervisor.phase == QD_SUPERVISOR_RELIEVED && r->machine.outputs.first != NULL;
+	const bool reads_output = r->machine.supervisor.phase == QD_SUPERVISOR_RELIEVED &&
+				  qd_outputs_have_writer(&r->machine.outputs);
 	return supervisor_is_over && !reads_output && qd_group_script_is_over(&r->script) &&
 	       (!r->quitting || r->api_supervisor.pid == 0);
 }

@@ -330,6 +330,14 @@ void qd_outputs_release(const struct qd_outputs *o, const char *group, const cha
 	}
 }
 
+bool qd_outputs_have_writer(const struct qd_outputs *o)
+{
+	const struct qd_output *out = o->first;
+	while (out != NULL && out->fd < 0)
+		out = out->next;
+	return out != NULL;
+}
+
 void qd_outputs_read(struct qd_outputs *o)
 {
 	struct epoll_event events[PIPES_PER_STEP];

@@ -49,6 +49,9 @@ void qd_outputs_command_line(const struct qd_outputs *o, const char *group, cons
 /* That command has stopped, and its last line is of no more use. */
 void qd_outputs_release(const struct qd_outputs *o, const char *group, const char *resource);
 
+/* Some process can still print to one of them. */
+bool qd_outputs_have_writer(const struct qd_outputs *o);
+
 /* Some of what there is: it never takes long. */
 void qd_outputs_read(struct qd_outputs *o);
 
