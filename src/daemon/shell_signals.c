@@ -3,6 +3,7 @@
 #include "daemon/shell_state.h"
 
 #include <signal.h>
+#include <string.h>
 #include <systemd/sd-daemon.h>
 
 enum { REPLY_MS = 100 }; /* for the reply to an order that ends this process */
@@ -77,18 +78,34 @@ struct qd_control_reply qd_shell_restart_by_order(struct qd_shell *s)
 	return (struct qd_control_reply){.reply = QD_REPLY_DONE};
 }
 
+/* The next start must find this node's state store, and take it for its own. False, after a message. */
+static bool is_same_node(const struct qd_shell *s, const struct qd_validation *file)
+{
+	const struct qd_conf *next = &file->conf;
+	if (file->next_keys_why[0] != '\0')
+		qd_shell_log(QD_LEVEL_ERROR, "key_file: %s", file->next_keys_why);
+	else if (s->net != NULL && memcmp(file->next_cluster, qd_shell_net_packets(s->net)->cluster,
+					  sizeof file->next_cluster) != 0)
+		qd_shell_log(QD_LEVEL_ERROR, "key_file: \"%s\" does not have this cluster's key",
+			     next->key_file);
+	else if (strcmp(next->state_dir, s->conf.state_dir) != 0)
+		qd_shell_log(QD_LEVEL_ERROR, "state_dir: expected %s, found %s: stop quorumd to move it",
+			     s->conf.state_dir, next->state_dir);
+	else
+		return true;
+	return false;
+}
+
 /* A next start that fails would take the groups with it. */
 void qd_shell_restart_if_usable(struct qd_shell *s, const struct qd_validation *file)
 {
 	s->restart_awaits_file = false;
-	if (file->status == 0 && file->next_keys_why[0] == '\0') {
+	if (file->status == 0 && is_same_node(s, file)) {
 		on_restart(s, SIGUSR2);
 		return;
 	}
 	for (uint32_t i = 0; file->status != 0 && i < file->messages.count && i < QD_CONF_MESSAGES_MAX; i++)
 		qd_shell_log(QD_LEVEL_ERROR, "%s", file->messages.text[i]);
-	if (file->status == 0)
-		qd_shell_log(QD_LEVEL_ERROR, "key_file: %s", file->next_keys_why);
 	qd_shell_log(QD_LEVEL_ERROR, "the restart is called off: correct %s, and order it again",
 		     s->conf_file);
 }

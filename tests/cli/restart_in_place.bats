@@ -19,7 +19,7 @@ setup() {
 teardown() {
   local pid
   [ ${#supervisors[@]} = 0 ] || kill "${supervisors[@]}" || true # else it has ended
-  for pid in $(daemon_of 2) $(daemon_of 3); do kill "$pid"; done
+  for pid in $(daemon_of '[123]'); do kill "$pid"; done
   cluster_stop
   tgt_wait 30 has_ended
 }
@@ -80,7 +80,11 @@ warnings() {
 }
 
 has_ended() {
-  ! daemon_of '[23]' && ! reexec_of '[23]'
+  ! daemon_of '[123]' && ! reexec_of '[123]'
+}
+
+is_gone() {
+  [[ $(ps -o state= -p "$1") != [RSD] ]]
 }
 
 @test "cluster restart goes from node to node, disturbs no group, and stops at a node that nothing would start again" {
@@ -123,6 +127,25 @@ has_ended() {
   tgt_wait 30 is 1 web "online on beta"
 }
 
+@test "cluster restart in maintenance waits until each node has joined, and its old runners end with their services" {
+  for n in 1 2 3; do supervise $n; done
+  tgt_wait 30 sees 1 3
+  { ctl 1 config show && echo 'groups: {web: {mode: farm, command: [/bin/sleep, "7654"]}}'; } | ctl 1 config apply - --yes
+  tgt_wait 30 is 1 web@beta "online on beta"
+  runner=$(pgrep -P "$(daemon_of 2)" -x quorum-runner)
+  ctl 1 maintenance on --all
+  ctl 2 cluster restart
+  ctl 2 cluster restart
+  # Between the end of a quorumd and the next node's, the new one has become a member.
+  steps=$(for n in 1 2 3; do
+    awk -v n=$n '/quorumd ends/ { print $1, "ends", n; away = 1 } away && /member of epoch|node leads epoch/ { print $1, "back", n; away = 0 }' "$T/n$n/log"
+  done | sort -s -k1,1 | cut -d' ' -f2 | xargs)
+  [ "$steps" = "$(printf 'ends back\n%.0s' {1..6} | xargs)" ]
+  ctl 1 maintenance off --all
+  ctl 1 group stop web
+  tgt_wait 10 is_gone "$runner"
+}
+
 # rights PID
 rights() {
   grep -E '^(CapEff|NoNewPrivs|SigIgn)' "/proc/$1/status"
@@ -153,7 +176,7 @@ rights() {
   [ "$(daemon_of 2)" = "$next" ]
 }
 
-@test "a restart is called off if the next start could not use the node's file, or its key file" {
+@test "a restart is called off if the next start could not use the node's file, its key or its store" {
   supervise 2
   views_start 1 3
   tgt_wait 30 sees 1 3
@@ -161,7 +184,9 @@ rights() {
   tgt_wait 30 is 1 web "online on beta"
   first=$(daemon_of 2)
   cp "$T/n2/conf.yaml" "$T/good"
-  for typo in 's/^log:/lgo:/@conf.yaml:.*lgo' 's/key$/kye/@key_file: .*kye'; do
+  build/quorumctl keygen "$T/other"
+  for typo in 's/^log:/lgo:/@conf.yaml:.*lgo' 's/key$/kye/@key_file: .*kye' \
+    "s/key$/other/@other. does not have this cluster's key" 's/state$/stat/@state_dir: expected .*state, found .*stat:'; do
     sed "${typo%@*}" "$T/good" >"$T/n2/conf.yaml"
     : >"$T/n2/log"
     curl -sS --fail --unix-socket "$T/n1/run/api.sock" -d '{}' http://localhost/v1/nodes/beta/restart
@@ -193,7 +218,6 @@ rights() {
   : >"$T/n2/run/next"
   mv "$T/n2/run/next" "$T/n2/run/api.sock"
   tgt_wait 10 grep 'another one has taken the socket' "$T/n2/log"
-  is_gone() { [[ $(ps -o state= -p "$runner") != [RSD] ]]; }
-  tgt_wait 30 is_gone
+  tgt_wait 30 is_gone "$runner"
   [ -f "$T/n2/run/api.sock" ]
 }

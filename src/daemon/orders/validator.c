@@ -105,6 +105,7 @@ static int reload(struct qd_validator *v, struct qd_validation *r)
 	if (rc != 0 || r->conf.key_file[0] == '\0' ||
 	    qd_keyfile_read(r->conf.key_file, &next, r->next_keys_why) == 0)
 		r->next_keys_why[0] = '\0';
+	memcpy(r->next_cluster, next.cluster, sizeof r->next_cluster);
 	qd_keyfile_wipe(&next);
 	return rc != 0 || r->conf.has_cluster
 		       ? rc

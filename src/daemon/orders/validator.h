@@ -52,6 +52,7 @@ struct qd_validation {
 	struct qd_keyfile keys;
 	char keys_why[QD_KEYFILE_WHY_MAX];
 	char next_keys_why[QD_KEYFILE_WHY_MAX]; /* not empty: a start could not use the key_file of `conf` */
+	uint8_t next_cluster[QD_KEYFILE_CLUSTER_BYTES]; /* of that file */
 };
 /* NULL: no result yet. With STORED the real result follows a timeout: that text stays in force, and nobody asks again. */
 struct qd_validation *qd_validator_done(struct qd_validator *v, enum qd_validator_slot which,

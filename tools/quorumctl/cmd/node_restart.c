@@ -34,6 +34,11 @@ static const json_t *node_in(const struct sight *s, const char *name)
 	return qd_shown_find(json_object_get(s->status, "nodes"), name);
 }
 
+static json_int_t epoch_of(const struct sight *s)
+{
+	return json_integer_value(json_object_get(json_object_get(s->status, "view"), "epoch"));
+}
+
 static bool differs(const json_t *a, const json_t *b, const char *key)
 {
 	return json_equal(json_object_get(a, key), json_object_get(b, key)) == 0;
@@ -53,6 +58,8 @@ static bool is_settled(const struct sight *s, const char *name, const struct sig
 	else if (old != NULL && qd_prop_number(node, "incarnation") <= qd_prop_number(old, "incarnation"))
 		(void)snprintf(why, TEXT_BYTES,
 			       "%s has not restarted, and \"quorumctl log\" there names the cause", name);
+	else if (old != NULL && epoch_of(s) <= epoch_of(before)) /* that view has the quorumd before it */
+		(void)snprintf(why, TEXT_BYTES, "%s has not joined again", name);
 	else if (!json_is_string(json_object_get(node, "version")) && old != NULL)
 		(void)snprintf(why, TEXT_BYTES, "%s has not told its version", name);
 	for (size_t i = 0; why[0] == '\0' && i < json_array_size(groups); i++) {
@@ -60,8 +67,10 @@ static bool is_settled(const struct sight *s, const char *name, const struct sig
 		const json_t *was = before != NULL ? qd_shown_find(json_object_get(before->groups, "groups"),
 								   qd_text_at(g, "name"))
 						   : NULL;
-		const bool stays_down = qd_prop_true(g, "left_alone") && !qd_prop_is(was, "state", "online");
-		if ((qd_prop_true(g, "pending") && !stays_down) ||
+		const bool was_online = qd_prop_is(was, "state", "online");
+		const bool stays_down = qd_prop_true(g, "left_alone") && !was_online;
+		const bool is_unprobed = was_online && qd_prop_is(g, "state", "unknown");
+		if ((qd_prop_true(g, "pending") && !stays_down) || is_unprobed ||
 		    json_is_null(json_object_get(g, "left_alone")))
 			(void)snprintf(why, TEXT_BYTES, "group %s is %s", qd_prop_text(g, "name"),
 				       qd_prop_text(g, "state"));
