@@ -224,7 +224,8 @@ static void take_watch(struct qd_job *j, json_t *document)
 		(void)json_array_append_new(
 			j->watch.complaints,
 			json_sprintf("the change stops at %s, and the remaining instances run as before: "
-				     "correct it, or run \"quorumctl config rollback\"",
+				     "correct the setting, or set it back. \"quorumctl config rollback\" "
+				     "undoes only the last change",
 				     steered(j)));
 	if (j->watch.result != QD_RESULT_DONE || j->instances == NULL) {
 		end_with(j, j->watch.result, json_incref(j->watch.complaints));
