@@ -222,7 +222,7 @@ struct qd_continuity {
 struct qd_unfit {
 	uint32_t causes;    /* QD_NEWS_LOSSY and QD_NEWS_FLAPS, and what `of_groups` was at the last tick */
 	uint32_t of_groups; /* set by group/unfit.c: QD_NEWS_NO_EXEC, QD_NEWS_STOP_STUCK, QD_NEWS_JOIN_ONLY */
-	bool is_stranded;   /* likewise: a group works here that would leave for want of memory */
+	bool is_stranded;   /* likewise: a group works here, but can neither execute nor reach its disks */
 	uint32_t falls;	    /* recent losses of membership */
 	struct qd_mono last_fall;
 	struct qd_mono flaps_until;
