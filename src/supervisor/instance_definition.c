@@ -191,16 +191,25 @@ void qd_instance_begin(struct qd_instance *instance, struct qd_mono now)
 
 /* ------------------------------------------------ a newer table */
 
+static void change_tests(struct qd_instance *instance, uint32_t i)
+{
+	qd_operation_change_tests(&instance->operations[i]);
+	instance->due_operations |= instance->operations[i].kill != QD_KILL_NOTHING ? bit(i) : 0;
+}
+
 /* `group` is the same, but for its checks perhaps. A resource that has failed is tried again if it gets other ones. */
-static void retry_with_new_checks(struct qd_instance *instance, const struct qd_table *table,
-				  const struct qd_table_group *group, struct qd_mono now)
+static void take_new_checks(struct qd_instance *instance, const struct qd_table *table,
+			    const struct qd_table_group *group, struct qd_mono now)
 {
 	const struct qd_table_resource *fresh = &qd_table_resources(table)[group->first];
-	for (uint32_t i = 0; i < instance->lifecycle.count && !instance->lifecycle.given_up; i++)
-		if (instance->lifecycle.resources[i].state == QD_RESOURCE_FAILED &&
-		    !qd_table_same_checks(instance->definition->table, qd_instance_resource(instance, i),
-					  table, &fresh[i]))
+	for (uint32_t i = 0; i < instance->lifecycle.count && !instance->lifecycle.given_up; i++) {
+		if (qd_table_same_checks(instance->definition->table, qd_instance_resource(instance, i),
+					 table, &fresh[i]))
+			continue;
+		change_tests(instance, i);
+		if (instance->lifecycle.resources[i].state == QD_RESOURCE_FAILED)
 			qd_instance_reset(instance, qd_instance_resource_id(instance, i), now);
+	}
 }
 
 /* While it runs, only what the table changes stops; that may take back what an earlier table has begun. False: it does
@@ -239,7 +248,7 @@ void qd_instance_take_table(struct qd_instance *instance, struct qd_definition *
 	qd_machine_tell(instance, QD_TELL_TABLE, QD_RESOURCE_ANY, now);
 	qd_instance_set_maintenance(instance, group != NULL && qd_table_in_maintenance(table, group), now);
 	if (same) {
-		retry_with_new_checks(instance, table, group, now);
+		take_new_checks(instance, table, group, now);
 		qd_instance_define(instance, newest, group);
 	}
 	const bool goes_on = known && hold_changed(instance, table, group, now);
@@ -313,6 +322,9 @@ static void carry_resources(struct qd_instance *instance, const struct qd_instan
 		instance->due_operations |= (old->due_operations >> from[i] & 1) << i;
 		instance->suspects |= (old->suspects >> from[i] & 1) << i;
 		instance->timed |= instance->operations[i].checks.count > 0 ? bit(i) : 0;
+		if (!qd_table_same_checks(old->definition->table, qd_instance_resource(old, from[i]), table,
+					  qd_instance_resource(instance, i)))
+			change_tests(instance, i);
 	}
 	qd_lifecycle_renew(&instance->lifecycle, &old->lifecycle, rules, from, instance->group->count, now);
 	qd_lifecycle_tie(&instance->lifecycle, qd_table_ties(table, instance->group));

@@ -135,6 +135,18 @@ void qd_operation_kill(struct qd_operation *op, enum qd_operation_kill what)
 		finish(op, QD_DID_BAD);
 }
 
+static bool start_awaits_tests(const struct qd_operation *op)
+{
+	return op->phase == QD_OPERATION_RUNNING && op->what == QD_DO_START && qd_step_is_test(op->step) &&
+	       op->outcome == QD_OPERATION_ANSWERED;
+}
+
+void qd_operation_change_tests(struct qd_operation *op)
+{
+	if (start_awaits_tests(op) && op->kill == QD_KILL_NOTHING)
+		op->kill = QD_KILL_OLD_TESTS;
+}
+
 bool qd_operation_is_due(const struct qd_operation *op)
 {
 	return op->kill != QD_KILL_NOTHING || op->phase == QD_OPERATION_ASKED;
@@ -498,6 +510,15 @@ static bool suspend_or_resume(struct qd_operation *op, const struct qd_subject *
 }
 
 /* True: a process was started. */
+static bool begin_start(struct qd_operation *op, const struct qd_subject *subject, struct qd_mono now)
+{
+	const struct qd_table_resource *resource = subject->scope.resource;
+	return spawn(op, subject,
+		     qd_agent_awaits_tests(&resource->rule) ? QD_CALL_AWAITED : first_step_of_start(resource),
+		     now);
+}
+
+/* True: a process was started. */
 static bool begin(struct qd_operation *op, const struct qd_subject *subject, struct qd_mono now)
 {
 	const struct qd_scope *scope = &subject->scope;
@@ -517,11 +538,7 @@ static bool begin(struct qd_operation *op, const struct qd_subject *subject, str
 			(void)qd_machine_freeze(scope, false); /* its stop follows either way */
 	}
 	if (op->what == QD_DO_START)
-		return spawn(op, subject,
-			     qd_agent_awaits_tests(&scope->resource->rule)
-				     ? QD_CALL_AWAITED
-				     : first_step_of_start(scope->resource),
-			     now);
+		return begin_start(op, subject, now);
 	/* What cannot be killed is harmless only if it would be when frozen. */
 	if (inspects(op, subject) || (op->what == QD_DO_STOP && op->exposure != QD_EXPOSURE_FOUND))
 		(void)inspect_scope(op, subject, now); /* the lifecycle goes by `exposure` */
@@ -581,8 +598,26 @@ static void send_kill(struct qd_operation *op, const struct qd_subject *subject,
 	}
 }
 
+/* True: a process was started. */
+static bool replace_tests(struct qd_operation *op, const struct qd_subject *subject, struct qd_mono now)
+{
+	op->kill = QD_KILL_NOTHING;
+	if (!start_awaits_tests(op))
+		return false;
+	qd_machine_kill_call(&subject->scope, op->child.pid);
+	(void)release_child(op, &subject->scope); /* its end tells nothing */
+	op->line = (struct qd_last_line){.test = QD_CAUSE_COUNT};
+	if (op->step == QD_CALL_AWAITED)
+		return begin_start(op, subject, now);
+	op->step = QD_CALL_MAIN;
+	end_step(op, subject, QD_DID_GOOD, now);
+	return op->phase == QD_OPERATION_RUNNING;
+}
+
 bool qd_operation_step(struct qd_operation *op, const struct qd_subject *subject, struct qd_mono now)
 {
+	if (op->kill == QD_KILL_OLD_TESTS && replace_tests(op, subject, now))
+		return true;
 	if (op->kill != QD_KILL_NOTHING)
 		send_kill(op, subject, now);
 	return op->phase == QD_OPERATION_ASKED && begin(op, subject, now);

@@ -43,6 +43,7 @@ enum qd_operation_outcome {
 /* What the next step kills. */
 enum qd_operation_kill {
 	QD_KILL_NOTHING = 0,
+	QD_KILL_OLD_TESTS, /* the start goes on with the resource's present ones */
 	QD_KILL_CALL,
 	QD_KILL_CALL_UNAWAITED, /* the answer does not wait for its end: it may sleep on a disk */
 	QD_KILL_SCOPE,
@@ -142,6 +143,9 @@ bool qd_operation_may_run(const struct qd_operation *op);
 void qd_operation_ask(struct qd_operation *op, enum qd_resource_do what);
 /* What is in progress fails. */
 void qd_operation_kill(struct qd_operation *op, enum qd_operation_kill what);
+
+/* The resource has other tests now. A start that waits for the old ones waits for these instead. */
+void qd_operation_change_tests(struct qd_operation *op);
 
 /* Whether qd_operation_step() has something to do. */
 bool qd_operation_is_due(const struct qd_operation *op);

@@ -190,3 +190,25 @@ YAML
   run ! ctl 1 group start none
   [[ $output == *'this node has no user no-such-user'* ]]
 }
+
+@test "a start that waits for a check goes on when that check is corrected or removed" {
+  touch "$T/beat"
+  cat >"$T/groups" <<END
+groups:
+  corrected: {script: $T/agent, owners: alpha, check_file: $T/baet}
+  removed: {script: $T/agent, owners: alpha, check_tcp: 127.0.0.1:9}
+  extended:
+    owners: alpha
+    resources:
+      one: {script: $T/agent, check_file: $T/baet}
+END
+  groups_start 1 2
+  awaits() { ctl 1 group show "$1" | grep "waits for a check"; }
+  for group in corrected removed extended; do tgt_wait 30 awaits $group; done
+  files=$(stat -c %i.%z "$T"/runs.*)
+  ctl 1 config show | sed 's/baet/beat/; s/, check_tcp: [^}]*//' >"$T/body"
+  echo "      two: {script: $T/agent}" >>"$T/body"
+  ctl 1 config apply "$T/body" --yes
+  for group in corrected removed extended; do tgt_wait 30 is 1 $group 'online on alpha'; done
+  [ "$(stat -c %i.%z "$T"/runs.{corrected,extended.one,removed}.*)" = "$files" ]
+}
