@@ -56,7 +56,7 @@ $pg_volumes
         type: ocf:quorumd:filesystem
         parameters: {device: $pg_device, directory: /srv/payroll, make_directory: "true"}
         needs: [disk${pg_volumes:+, volumes}]
-        $pg_recover
+        $([ -n "$pg_volumes" ] || echo "$pg_recover")
       address: {type: "ocf:quorumd:address", parameters: {ip: $pg_address}}
       database:
         $pg_database

@@ -8,7 +8,7 @@
 # shellcheck disable=SC2034  # for pg_begin
 SERVER_PATHS=2 SERVER_VOLUME=yes TARGET_OPTIONS=(alua=yes) pg_quorum_disk="device: $(server_disk 0)" pg_device=/dev/records/data
 # shellcheck disable=SC2034
-pg_volumes=$(pg_template lvm volumes) pg_recover='' checker_portal=10.77.0.11 SERVER_MULTIPATH=multipath-queue.conf
+pg_volumes=$(pg_template lvm volumes) checker_portal=10.77.0.11 SERVER_MULTIPATH=multipath-queue.conf
 # shellcheck disable=SC2034  # the file system is where the first extent begins
 pg_at_first="vgcreate -q -Zn --dataalignment 1m records $SERVER_DISK && lvcreate -q -an -Zn -Wn -n data -L 128M records &&
   { quorumctl validate storage --json >/tmp/validated; vgchange -q -an records; vgchange -q --setautoactivation n records; }"
