@@ -46,7 +46,7 @@ static pid_t mount_share(void)
 	const int fuse = open("/dev/fuse", O_RDWR | O_CLOEXEC);
 	(void)snprintf(options, sizeof options, "fd=%d,rootmode=100600,user_id=0,group_id=0", fuse);
 	put("share", "");
-	UNIT_EQUAL(mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL), 0);
+	UNIT_EQUAL(mount("none", "/", "none", MS_REC | MS_PRIVATE, NULL), 0);
 	UNIT_EQUAL(mount("share", path("share"), "fuse", 0, options), 0);
 	const pid_t server = fork();
 	if (server == 0)

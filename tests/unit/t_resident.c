@@ -31,7 +31,8 @@ static void locks_all_code(void)
 			(void)sscanf(value, "%4s %*s %*s %*s %255s", rights, name);
 		} else if (strncmp(line, "Size:", 5) == 0) {
 			size_kib = strtol(value, NULL, 10);
-		} else if (strncmp(line, "Rss:", 4) == 0 && name[0] == '/' && strcmp(rights, "r-xp") == 0) {
+		} else if (strncmp(line, "Rss:", 4) == 0 && name[0] == '/' && strcmp(rights, "r-xp") == 0 &&
+			   strstr(name, "/memcheck-") == NULL) { /* valgrind hides itself from the program */
 			unit_case("%s", name);
 			UNIT_EQUAL(strtol(value, NULL, 10), size_kib);
 			count++;
