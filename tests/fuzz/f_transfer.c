@@ -271,6 +271,9 @@ static void to_fetch(struct feed *f, uint8_t mode)
 	turn();
 	qd_assert(ended);
 	qd_transfer_cancel(t, id);
+	/* The next input begins without an idle connection. */
+	if (!qd_mono_is_never(qd_transfer_deadline(t)))
+		qd_transfer_tick(t, qd_transfer_deadline(t));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
