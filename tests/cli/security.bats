@@ -88,6 +88,13 @@ load attacks
   [ $(($(log_lines 2) - logged)) -le 5 ]
 }
 
+# accepted_by PID: its connections on the cluster's port. Neither list is atomic, but what is in both was open at one time.
+accepted_by() {
+  local sockets
+  sockets=$(awk -v port="$(printf :%04X "$VIEWS_PORT")" '$2 ~ port && $4 != "0A" { print "socket:[" $10 "]" }' /proc/net/tcp)
+  find "/proc/$1/fd" -mindepth 1 -printf '%l\n' | grep -cxF "$sockets"
+}
+
 @test "connections that say nothing or nonsense: as many as there is room for, and the cluster goes on" {
   three_recorded
   record_stop
@@ -101,18 +108,26 @@ load attacks
   [ "$status" -eq 0 ]
   # a welcome, which is 77 bytes, and never a byte more; nothing at all without a right hello
   gojq -e '(.welcomed | all(. == 77)) and (.other_key | all(. == 0)) and (.noise | all(. == 0))' <<<"$output"
-  attacker hold "$(address "$LEADER" 0)" "$VIEWS_PORT" 8 >"$T/held" 3>&- &
+  python3 tests/cli/security.py hold "$(address "$LEADER" 0)" "$VIEWS_PORT" 8 >"$T/held" 3>&- &
   BG_PID=$!
-  crowded() { [ "$(descriptors "$LEADER")" -ge $((at_rest + 16)) ]; }
+  # counted while the attacker replaces none
+  crowded() {
+    kill -STOP "$BG_PID"
+    held=$(accepted_by "$(pid_of "$LEADER")")
+    kill -CONT "$BG_PID"
+    [ "$held" -ge 16 ]
+  }
   tgt_wait 10 crowded
+  [ "$held" -le 17 ] # a new one is accepted before the oldest is dropped
   # meanwhile a configuration goes to all: by way of connections to the same port
   ctl "$LEADER" config show | sed 's/same_subnet_delay: 100ms/same_subnet_delay: 110ms/' >"$T/new.yaml"
   run ctl "$LEADER" config apply --yes "$T/new.yaml"
   echo "$output"
   [ "$status" -eq 0 ]
-  [ "$(descriptors "$LEADER")" -le $((at_rest + 18)) ]
   wait "$BG_PID"
   BG_PID=
+  leaks_none() { [ "$(descriptors "$LEADER")" -le "$at_rest" ]; }
+  tgt_wait 10 leaks_none
   cat "$T/held"
   [ "$(gojq .ended "$T/held")" -ge 48 ]
   [ "$(field "$LEADER" .view.epoch)" = "$before" ]
