@@ -23,8 +23,8 @@ static void explain_maintenance(const struct qd_objection *o, const char *node,
 			"leader",
 			o->group, node, node);
 	else
-		explain(to, "%s is in maintenance on %s: \"quorumctl maintenance off %s\" first", o->group,
-			node, node);
+		explain(to, "%s is in maintenance on %s: \"quorumctl maintenance off %s --group %s\" first",
+			o->group, node, node, o->key);
 }
 
 static void explain_successor(const struct qd_objection *o, const char *node, char to[QD_OBJECTION_TEXT_MAX])

@@ -287,8 +287,7 @@ static bool is_early(const json_t *document)
 static bool concerns(const struct qd_job *j, const json_t *group)
 {
 	const char *only = json_string_value(json_object_get(j->body, "group"));
-	const char *farm = qd_shown_farm(group);
-	return only == NULL || strcmp(only, farm != NULL ? farm : qd_text_at(group, "name")) == 0;
+	return only == NULL || strcmp(only, qd_shown_key(group)) == 0;
 }
 
 /* All groups that are in maintenance there are unsupervised, or none of them is, as the leader has heard. The node that is asked

@@ -30,6 +30,12 @@ const char *qd_shown_farm(const json_t *group)
 	return json_string_value(json_object_get(group, "farm"));
 }
 
+const char *qd_shown_key(const json_t *group)
+{
+	const char *farm = qd_shown_farm(group);
+	return farm != NULL ? farm : qd_text_at(group, "name");
+}
+
 static void refuse_instance(const char *instance, char why[QD_VERB_WHY_MAX])
 {
 	const int len = (int)strcspn(instance, "@");

@@ -177,8 +177,8 @@ static bool is_thwarted(struct qd_watch *w, const json_t *group)
 	if (!has_failed_since(w, json_array_get(w->before, 0), group) && node[0] != '\0' &&
 	    is_pending(w, group))
 		add(w->complaints, json_sprintf("%s was put into maintenance meanwhile, and may stay down "
-						"until \"quorumctl maintenance off %s\"",
-						w->name, node));
+						"until \"quorumctl maintenance off %s --group %s\"",
+						w->name, node, qd_shown_key(group)));
 	return json_array_size(w->complaints) > 0;
 }
 
@@ -194,8 +194,8 @@ static void report(struct qd_watch *w, const json_t *group)
 	if (stays_down(w, group)) {
 		const char *node = qd_text_at(group, "maintenance");
 		add(w->complaints, json_sprintf("%s is in maintenance on %s, and does not start until "
-						"\"quorumctl maintenance off %s\"",
-						qd_text_at(group, "name"), node, node));
+						"\"quorumctl maintenance off %s --group %s\"",
+						qd_text_at(group, "name"), node, node, qd_shown_key(group)));
 		return;
 	}
 	if (is_contrary(w, group)) {

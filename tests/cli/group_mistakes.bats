@@ -41,7 +41,7 @@ says() {
   ctl 1 config show >"$T/during"
   for change in '' '/^  web/d'; do
     run -1 apply "$change"
-    [[ $output == *'web is in maintenance on beta: "quorumctl maintenance off beta" first'* ]]
+    [[ $output == *'web is in maintenance on beta: "quorumctl maintenance off beta --group web" first'* ]]
   done
   { sed '/^  web:/s/script: [^,]*/script: other/' "$T/during"; printf '%s\n' 'scripts: {other: "#!/bin/sh\n"}'; } >"$T/other"
   run -0 posted 2 "$T/other"

@@ -33,6 +33,18 @@ maintained() {
   ctl 1 group list --json | gojq -r '[.[] | select(.maintenance) | .name] | sort | join(" ")'
 }
 
+@test "the command that a refusal names ends the maintenance of that group alone" {
+  for refused in 'web:group move web' 'web:group stop web' 'mail:resource fail mail/mail' 'farm@beta:resource fail farm@beta/farm'; do
+    ctl 3 maintenance on beta
+    read -ra words <<<"${refused#*:}"
+    run -1 ctl 3 "${words[@]}"
+    [[ $output =~ \"quorumctl\ (maintenance\ off[^\"]*)\" ]]
+    read -ra words <<<"${BASH_REMATCH[1]}"
+    ctl 3 "${words[@]}"
+    [ "$(maintained)" = "$(printf '%s\n' farm@beta mail web | grep -vx "${refused%%:*}" | xargs)" ]
+  done
+}
+
 @test "maintenance --group leaves the node's other groups supervised, and --all means every node" {
   run -0 ctl 3 maintenance on --group web
   [[ $output == *'maintenance off --group web'* ]]

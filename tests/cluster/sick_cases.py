@@ -204,7 +204,7 @@ def start_in_maintenance(rig, _):
     wait_for(lambda: beta.api('GET', '/v1/groups')['groups'][0]['left_alone'], rig.limit(), 'its report')
     for node in (beta, alpha):
         status, said = node.ctl('group', 'start', 'home')
-        need(status != 0 and 'until "quorumctl maintenance off beta"' in said, said)
+        need(status != 0 and 'until "quorumctl maintenance off beta --group home"' in said, said)
         said = node.ctl('why', 'home')[1]
         need('not a member' not in said, said)
 

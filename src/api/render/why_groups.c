@@ -291,7 +291,8 @@ static void explain_state(const struct about *a, enum qd_group_is is, uint32_t n
 	if (is_left_unrepaired(a, is)) {
 		explain(a, "Group %s is in maintenance on %s, and nothing repairs it", a->name, where);
 		explain_reason(a, node);
-		explain(a, ". When your work is done, \"quorumctl maintenance off %s\".", where);
+		explain(a, ". When your work is done, \"quorumctl maintenance off %s --group %s\".", where,
+			qd_table_key(qd_control_groups_table(a->groups), a->group));
 		return;
 	}
 	switch (is) {

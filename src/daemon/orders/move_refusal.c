@@ -113,8 +113,8 @@ void qd_move_refusal_text(const struct qd_move_refusal *r, char *to, size_t cap_
 		explain(&w, "%s has not reported %s yet: try again",
 			r->conf->nodes[qd_set_first(g->lease.members & ~s->plan.reported)].name, name);
 	} else if (qd_constraint_is_left_alone(g, s)) {
-		explain(&w, "%s is in maintenance on %s: \"quorumctl maintenance off %s\" first", name,
-			r->conf->nodes[s->maintenance].name, r->conf->nodes[s->maintenance].name);
+		explain(&w, "%s is in maintenance on %s: \"quorumctl maintenance off %s --group %s\" first",
+			name, r->conf->nodes[s->maintenance].name, r->conf->nodes[s->maintenance].name, name);
 	} else if (s->plan.node == 0 && s->shown.why == QD_WHY_MOVES) {
 		explain(&w, "%s is moving already, or a node is probing it: try again when it is online",
 			name);

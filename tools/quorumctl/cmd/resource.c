@@ -129,9 +129,7 @@ static int read_settings(const struct qd_groups_ask *a, const json_t *group, con
 	config.socket = a->socket;
 	const int status = qd_edit_open(&config, NULL);
 	if (status == 0)
-		qd_resource_settings(&(struct qd_conf_full){&config.conf, config.groups},
-				     qd_shown_farm(group) != NULL ? qd_shown_farm(group)
-								  : qd_prop_text(group, "name"),
+		qd_resource_settings(&(struct qd_conf_full){&config.conf, config.groups}, qd_shown_key(group),
 				     resource, note_setting, settings);
 	qd_edit_close(&config);
 	return status;

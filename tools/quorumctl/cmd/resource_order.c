@@ -151,8 +151,10 @@ static int find(const struct qd_groups_ask *a, const char *name, struct goal *g,
 		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
 	const char *maintenance = r != NULL ? json_string_value(json_object_get(group, "maintenance")) : NULL;
 	if (maintenance != NULL) {
-		qd_ctl_complain("%s: %s is in maintenance on %s: run \"quorumctl maintenance off %s\" first",
-				a->command, qd_prop_text(group, "name"), maintenance, maintenance);
+		qd_ctl_complain("%s: %s is in maintenance on %s: run \"quorumctl maintenance off %s --group "
+				"%s\" first",
+				a->command, qd_prop_text(group, "name"), maintenance, maintenance,
+				qd_shown_key(group));
 		status = QD_CTL_DEGRADED;
 	}
 	(void)snprintf(g->group, sizeof(g->group), "%s", qd_prop_text(group, "name"));
