@@ -1353,6 +1353,7 @@ components:
               version: {type: [string, "null"], description: "Of the quorumd that runs there; null if it is not heard, or older than 0.4.0."}
               state: {type: string, description: "up, joining, down, leaving, left, held or stuck"}
               member: {type: boolean}
+              rejoining: {type: boolean, description: "Its quorumd has restarted, and the view still has the one before."}
               paused: {type: boolean}
               weight: {type: integer}
               vote: {type: integer}

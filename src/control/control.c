@@ -64,6 +64,13 @@ static void note_proof(struct qd_control_proofs *p, struct qd_mono now, struct q
 	p->histogram[bucket]++;
 }
 
+static void show_rejoining(const struct qd_cluster *c, struct qd_cluster_status *v)
+{
+	for (uint32_t id = qd_set_next(v->members, 0); id != 0; id = qd_set_next(v->members, id))
+		if (v->incarnation[id - 1] > c->stored.installed.incarnation[id - 1])
+			v->news_flags[id - 1] |= QD_CONTROL_REJOINING;
+}
+
 void qd_control_snapshot_update(const struct qd_node *node, struct qd_mono now, struct qd_control_snapshot *s)
 {
 	s->now = now;
@@ -77,6 +84,7 @@ void qd_control_snapshot_update(const struct qd_node *node, struct qd_mono now, 
 	s->join_only = node->cluster.prevented;
 	qd_cluster_status_get(node, &s->views);
 	discount_silent_witness(&s->views, node->config.node_id);
+	show_rejoining(&node->cluster, &s->views);
 	note_proof(&s->proofs, now, s->views.lease_start);
 	show_links(&node->links, s);
 }

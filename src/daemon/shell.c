@@ -162,6 +162,7 @@ static void serve(struct qd_shell *s)
 		qd_shell_apply(s);
 	}
 	qd_shell_reload(s);
+	qd_shell_poll_restart(s);
 	qd_shell_watchdog_tick(s);
 	repair_run_dir(s);
 	for (int i = 0; i < EVENTS_PER_STEP && !s->off; i++) {

@@ -96,8 +96,6 @@ void qd_shell_explain_order(struct qd_shell *s, const struct qd_event *ev, const
 static struct qd_control_reply execute(struct qd_shell *s, const struct qd_rpc_request *order)
 {
 	struct qd_control_reply r = {.reply = QD_REPLY_FAILED};
-	if (order->kind == QD_RPC_NODE_RESTART)
-		return qd_shell_restart_by_order(s);
 	if (order->kind == QD_RPC_NODE_STOP)
 		return qd_shell_stop_by_order(s);
 	const struct qd_order o = {.kind = order->kind == QD_RPC_RESTART ? QD_ORDER_RESOURCE_RESTART
@@ -115,6 +113,11 @@ static void on_request(void *context, const struct qd_rpc_incoming *in)
 	struct qd_shell *s = context;
 	const struct qd_control_reply r = execute(s, &in->request);
 	qd_rpc_reply(s->rpc, in->id, r.reply, r.why);
+}
+
+static void on_node_restart(void *context, const struct qd_rpc_incoming *in)
+{
+	qd_shell_restart_by_order(context, in->id);
 }
 
 /* Another node's reply to a reset does not matter: it has nothing to clear, or it is asked again. */
@@ -151,6 +154,7 @@ static void order_resource(struct qd_shell *s, uint32_t replier, struct qd_rpc_r
 	const bool reset = order.reset;
 	o->order = order;
 	o->replier = replier;
+	o->call.limit = qd_span_ms(LIMIT_MS + (order.kind == QD_RPC_NODE_RESTART ? QD_VALIDATOR_MS : 0));
 	o->reply = (struct qd_control_reply){.reply = QD_REPLY_FAILED, .why = "it is not heard"};
 	if (reset) /* a node that is not reached keeps its failures */
 		qd_shell_refetch_reports(s);
@@ -165,12 +169,11 @@ bool qd_shell_open_orders(struct qd_shell *s)
 	s->orders = calloc(1, sizeof *s->orders);
 	if (s->orders == NULL)
 		return false;
-	s->orders->call = (struct qd_rpc_call){
-		.limit = qd_span_ms(LIMIT_MS), .answered = on_answer, .ended = on_ended, .context = s};
+	s->orders->call = (struct qd_rpc_call){.answered = on_answer, .ended = on_ended, .context = s};
 	qd_rpc_add(s->rpc, &s->orders->call);
 	qd_rpc_serve(s->rpc, QD_RPC_RESOURCE, on_request, s);
 	qd_rpc_serve(s->rpc, QD_RPC_RESTART, on_request, s);
-	qd_rpc_serve(s->rpc, QD_RPC_NODE_RESTART, on_request, s);
+	qd_rpc_serve(s->rpc, QD_RPC_NODE_RESTART, on_node_restart, s);
 	qd_rpc_serve(s->rpc, QD_RPC_NODE_STOP, on_request, s);
 	return true;
 }
@@ -264,7 +267,11 @@ static void order_node(struct qd_shell *s, uint32_t node, enum qd_rpc_kind kind)
 
 void qd_shell_order_node_restart(void *context, uint32_t node)
 {
-	order_node(context, node, QD_RPC_NODE_RESTART);
+	struct qd_shell *s = context;
+	if (node == s->conf.node_id)
+		qd_shell_restart_by_order(s, 0);
+	else
+		order_node(s, node, QD_RPC_NODE_RESTART);
 }
 
 void qd_shell_order_node_stop(void *context, uint32_t node)

@@ -60,10 +60,7 @@ void qd_shell_reload(struct qd_shell *s)
 {
 	struct qd_validation *r = qd_validator_done(s->validator, QD_VALIDATOR_RELOAD, s->now);
 	if (r != NULL) {
-		if (s->restart_awaits_file && !s->reload_is_due)
-			qd_shell_restart_if_usable(s, r);
-		else
-			apply_reload(s, r);
+		apply_reload(s, r);
 		qd_keyfile_wipe(&r->keys);
 		explicit_bzero(&r->conf.chap, sizeof r->conf.chap);
 	}

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The daemon's signals, and the orders that stand for them. */
+#include "daemon/orders/restart_refusal.h"
 #include "daemon/shell_state.h"
 
 #include <signal.h>
@@ -53,61 +54,69 @@ static void on_restart(void *context, int number)
 			     "SIGUSR2 is ignored: there are no groups to be left running; restart quorumd");
 }
 
-struct qd_control_reply qd_shell_restart_by_order(struct qd_shell *s)
+/* NULL: this process can hand over. */
+static const char *hindrance(const struct qd_shell *s)
 {
 	if (!s->conf.has_groups || s->runner.fd < 0)
-		return (struct qd_control_reply){
-			QD_REPLY_FAILED,
-			"a restart in place needs the setting groups: use systemctl restart quorumd there"};
+		return "a restart in place needs the setting groups: use systemctl restart quorumd there";
 	if (s->shutting_down)
-		return (struct qd_control_reply){QD_REPLY_FAILED, "quorumd is shutting down there"};
+		return "quorumd is shutting down there";
 	if (s->node.cluster.prevented)
-		return (struct qd_control_reply){
-			QD_REPLY_FAILED,
-			"quorumd was started with --prevent-quorum there, and has not joined yet"};
+		return "quorumd was started with --prevent-quorum there, and has not joined yet";
 	if (s->reexec.pid == 0)
-		return (struct qd_control_reply){
-			QD_REPLY_FAILED,
-			"quorumd does not run under systemd there, so nothing would start it again"};
+		return "quorumd does not run under systemd there, so nothing would start it again";
 	if (!qd_reexec_is_ready(&s->reexec))
-		return (struct qd_control_reply){QD_REPLY_FAILED,
-						 "quorum-reexec has ended there: use systemctl kill "
-						 "--kill-whom=main --signal=USR2 quorumd"};
-	s->restart_awaits_file = s->reload_is_due = true;
-	s->replied_by = qd_mono_add(qd_clock_now(), qd_span_ms(REPLY_MS));
-	return (struct qd_control_reply){.reply = QD_REPLY_DONE};
+		return "quorum-reexec has ended there: use systemctl kill --kill-whom=main --signal=USR2 "
+		       "quorumd";
+	return NULL;
 }
 
-/* The next start must find this node's state store, and take it for its own. False, after a message. */
-static bool is_same_node(const struct qd_shell *s, const struct qd_validation *file)
+/* `refusal` NULL: the restart begins. */
+static void answer_restart(const struct qd_shell *s, uint64_t request, const char *refusal)
 {
-	const struct qd_conf *next = &file->conf;
-	if (file->next_keys_why[0] != '\0')
-		qd_shell_log(QD_LEVEL_ERROR, "key_file: %s", file->next_keys_why);
-	else if (s->net != NULL && memcmp(file->next_cluster, qd_shell_net_packets(s->net)->cluster,
-					  sizeof file->next_cluster) != 0)
-		qd_shell_log(QD_LEVEL_ERROR, "key_file: \"%s\" does not have this cluster's key",
-			     next->key_file);
-	else if (strcmp(next->state_dir, s->conf.state_dir) != 0)
-		qd_shell_log(QD_LEVEL_ERROR, "state_dir: expected %s, found %s: stop quorumd to move it",
-			     s->conf.state_dir, next->state_dir);
+	if (request != 0)
+		qd_rpc_reply(s->rpc, request, refusal != NULL ? QD_REPLY_FAILED : QD_REPLY_DONE,
+			     refusal != NULL ? refusal : "");
+	else if (refusal != NULL)
+		qd_control_server_refuse(s->control, QD_REPLY_FAILED, "node %s: %s",
+					 s->conf.nodes[s->conf.node_id].name, refusal);
 	else
-		return true;
-	return false;
+		qd_control_server_reply(s->control, QD_REPLY_DONE);
 }
 
-/* A next start that fails would take the groups with it. */
-void qd_shell_restart_if_usable(struct qd_shell *s, const struct qd_validation *file)
+void qd_shell_restart_by_order(struct qd_shell *s, uint64_t request)
 {
-	s->restart_awaits_file = false;
-	if (file->status == 0 && is_same_node(s, file)) {
-		on_restart(s, SIGUSR2);
+	const char *refusal = hindrance(s);
+	if (refusal != NULL)
+		answer_restart(s, request, refusal);
+	else if (qd_validator_ask(s->validator, QD_VALIDATOR_RESTART, NULL, s->conf.node_id, qd_clock_now()))
+		s->restart_request = request;
+	else
+		answer_restart(s, request,
+			       "its files are still being read for an earlier restart: ask again");
+}
+
+void qd_shell_poll_restart(struct qd_shell *s)
+{
+	char why[QD_CONTROL_WHY_MAX];
+	struct qd_validation *next = qd_validator_done(s->validator, QD_VALIDATOR_RESTART, s->now);
+	if (next == NULL)
+		return;
+	const struct qd_restart_refusal facts = {.file = s->conf_file,
+						 .running = &s->conf,
+						 .keys = qd_shell_net_packets(s->net),
+						 .store = qd_shell_config_monitor(s->config),
+						 .next = next};
+	const char *refusal = qd_restart_refusal_text(&facts, why, sizeof why) ? why : hindrance(s);
+	qd_keyfile_wipe(&next->keys);
+	explicit_bzero(&next->conf.chap, sizeof next->conf.chap);
+	answer_restart(s, s->restart_request, refusal);
+	if (refusal != NULL) {
+		qd_shell_log(QD_LEVEL_ERROR, "the restart is called off: %s", refusal);
 		return;
 	}
-	for (uint32_t i = 0; file->status != 0 && i < file->messages.count && i < QD_CONF_MESSAGES_MAX; i++)
-		qd_shell_log(QD_LEVEL_ERROR, "%s", file->messages.text[i]);
-	qd_shell_log(QD_LEVEL_ERROR, "the restart is called off: correct %s, and order it again",
-		     s->conf_file);
+	s->replied_by = qd_mono_add(qd_clock_now(), qd_span_ms(REPLY_MS));
+	on_restart(s, SIGUSR2);
 }
 
 struct qd_control_reply qd_shell_stop_by_order(struct qd_shell *s)

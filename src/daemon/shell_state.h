@@ -46,7 +46,7 @@ struct qd_shell {
 	bool reload_is_due;	 /* SIGHUP, and the validator has not been asked yet */
 	struct qd_mono
 		replied_by; /* a restart that was ordered waits until its reply has left; 0: it was a signal */
-	bool restart_awaits_file; /* it is ordered, and the validator reads what the next start would */
+	uint64_t restart_request; /* that waits for the validator: as for qd_shell_restart_by_order() */
 	bool restarts;		  /* it leaves the groups to the next start */
 	struct qd_restart restart;
 	struct qd_reexec reexec;
@@ -200,9 +200,10 @@ void qd_shell_dump_steps(const struct qd_shell *s); /* writes the flight recorde
 
 /* shell_signals.c */
 int qd_shell_watch_signals(struct qd_shell *s); /* 0 or a negative errno */
-/* As SIGUSR2, once the validator has found the file usable. quorum-reexec becomes the next quorumd. */
-struct qd_control_reply qd_shell_restart_by_order(struct qd_shell *s);
-void qd_shell_restart_if_usable(struct qd_shell *s, const struct qd_validation *file);
+/* As SIGUSR2, unless the next start would fail or wait. quorum-reexec becomes the next quorumd. `request` is another node's,
+ * or 0 for the control server's order. It is answered at once, or by qd_shell_poll_restart(). */
+void qd_shell_restart_by_order(struct qd_shell *s, uint64_t request);
+void qd_shell_poll_restart(struct qd_shell *s);
 struct qd_control_reply qd_shell_stop_by_order(struct qd_shell *s);
 /* Begins the shutdown that was ordered once its reply has left. When that is due; QD_NEVER: it is not. */
 struct qd_mono qd_shell_poll_stop(struct qd_shell *s);

@@ -68,6 +68,25 @@ int qd_packet_rekey(struct qd_packet *p, const struct qd_keyfile *keys)
 	return 0;
 }
 
+static bool is_same_key(const struct qd_packet *p, uint32_t own, const struct qd_keyfile_slot *other)
+{
+	uint8_t derived[QD_KEYFILE_KEY_BYTES];
+	qd_packet_derive(derived, p->self, p->self, other->key);
+	const bool same = sodium_memcmp(derived, p->slot[own].send[p->self], sizeof derived) == 0;
+	sodium_memzero(derived, sizeof derived);
+	return same && p->slot[own].number == other->number;
+}
+
+bool qd_packet_is_compatible(const struct qd_packet *p, const struct qd_keyfile *keys)
+{
+	bool hears = false, is_heard = false;
+	for (uint32_t i = 0; i < p->slot_count; i++)
+		hears = hears || is_same_key(p, i, &keys->slot[qd_keyfile_send_slot(keys)]);
+	for (uint32_t i = 0; i < keys->count; i++)
+		is_heard = is_heard || is_same_key(p, p->send_slot, &keys->slot[i]);
+	return hears && is_heard && memcmp(p->cluster, keys->cluster, sizeof(p->cluster)) == 0;
+}
+
 void qd_packet_listen(struct qd_packet *p, uint64_t peers)
 {
 	p->peers = peers & qd_set_all();

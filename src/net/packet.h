@@ -68,6 +68,9 @@ int qd_packet_init(struct qd_packet *p, uint32_t self, const struct qd_keyfile *
 /* The key file was read again. 0, or -QD_ERR_CONFIG (it is of another cluster) and nothing changed. Nonces go on. */
 int qd_packet_rekey(struct qd_packet *p, const struct qd_keyfile *keys);
 
+/* A party with these keys and one with those of `p` can each open what the other sends. */
+bool qd_packet_is_compatible(const struct qd_packet *p, const struct qd_keyfile *keys);
+
 /* Listen to these nodes only, and to the witness. */
 void qd_packet_listen(struct qd_packet *p, uint64_t peers);
 

@@ -18,6 +18,7 @@ setup() {
 
 teardown() {
   local pid
+  chattr -f -i "$T/n2/state"/kept.[01] || true
   [ ${#supervisors[@]} = 0 ] || kill "${supervisors[@]}" || true # else it has ended
   for pid in $(daemon_of '[123]'); do kill "$pid"; done
   cluster_stop
@@ -176,26 +177,61 @@ rights() {
   [ "$(daemon_of 2)" = "$next" ]
 }
 
-@test "a restart is called off if the next start could not use the node's file, its key or its store" {
+# refused PATTERN: whichever node is asked to restart beta
+refused() {
+  local n first
+  first=$(daemon_of 2)
+  for n in 1 2; do
+    run -1 ctl $n node restart beta
+    grep "node beta: .*$1" <<<"$output"
+  done
+  grep "the restart is called off: .*$1" "$T/n2/log"
+  [ "$(daemon_of 2)" = "$first" ]
+}
+
+@test "a restart is refused, with the reason, if the next start could not use the node's file, key, watchdog or store" {
+  cp "$T/key" "$T/outdated"
+  for step in add use retire; do build/quorumctl keygen --$step "$T/key"; done
+  build/quorumctl keygen "$T/other"
   supervise 2
   views_start 1 3
   tgt_wait 30 sees 1 3
   { ctl 1 config show && cat "$T/groups"; } | ctl 1 config apply - --yes
   tgt_wait 30 is 1 web "online on beta"
-  first=$(daemon_of 2)
   cp "$T/n2/conf.yaml" "$T/good"
-  build/quorumctl keygen "$T/other"
-  for typo in 's/^log:/lgo:/@conf.yaml:.*lgo' 's/key$/kye/@key_file: .*kye' \
-    "s/key$/other/@other. does not have this cluster's key" 's/state$/stat/@state_dir: expected .*state, found .*stat:'; do
+  for typo in 's/^log:/lgo:/@conf.yaml:.*lgo' 's/key$/kye/@key_file: .*kye' 's/key$/other/@other. does not have the key' \
+    's/key$/outdated/@outdated. does not have the key' 's/state$/stat/@state_dir: expected .*state, found .*stat:' \
+    's/run$/rum/@run_dir: expected .*run, found .*rum:' 's/^node: 2/node: 3/@this machine is node 2' \
+    "s|^log:|watchdog: required\nwatchdog_device: $T/dog\n&|@watchdog: .*/dog"; do
     sed "${typo%@*}" "$T/good" >"$T/n2/conf.yaml"
-    : >"$T/n2/log"
-    curl -sS --fail --unix-socket "$T/n1/run/api.sock" -d '{}' http://localhost/v1/nodes/beta/restart
-    tgt_wait 30 grep 'the restart is called off' "$T/n2/log"
-    grep "${typo#*@}" "$T/n2/log"
-    [ "$(daemon_of 2)" = "$first" ]
+    refused "${typo#*@}"
   done
   cp "$T/good" "$T/n2/conf.yaml"
+  chattr +i "$T/n2/state"/kept.[01]
+  tgt_wait 30 field_is 2 '.nodes[1].store' unwritable
+  refused 'would wait for the state store: .*not permitted'
+  chattr -i "$T/n2/state"/kept.[01]
+  tgt_wait 30 field_is 2 '.nodes[1].store' ok
   ctl 1 node restart beta
+}
+
+@test "cluster restart stops when another node leaves meanwhile" {
+  supervise 1
+  supervise 2
+  views_start 3
+  tgt_wait 30 sees 1 3
+  { ctl 1 config show && echo "groups: {db: {script: $T/agent, wanted: offline}}"; } | ctl 1 config apply - --yes
+  [ "$(leader 1)" = 1 ] || ctl 1 handover alpha
+  next=$(reexec_of 2)
+  kill -STOP "$next"
+  ctl 1 cluster restart >"$T/said" 2>&1 3>&- &
+  order=$!
+  tgt_wait 30 grep 'beta: quorumd restarts' "$T/said"
+  node_stop 3 KILL
+  kill -CONT "$next"
+  wait $order || echo "status $?" >>"$T/said"
+  run cat "$T/said"
+  [[ $output == *'beta has restarted, with trouble: gamma is no longer a member'*'status 1' ]]
 }
 
 @test "a node that may only join refuses a restart, which would let it form a cluster" {

@@ -502,6 +502,27 @@ static void a_step_left_out(void)
 	UNIT_EQUAL(deaf(p, (const struct qd_keyfile *const[]){&step[3], &step[3], &step[3]}), 0);
 }
 
+static void compatible_keys_are_heard(void)
+{
+	struct qd_packet p[3];
+	struct qd_keyfile step[STEPS];
+	make_steps(step);
+	for (unsigned i = 0; i < 3; i++)
+		UNIT_EQUAL(qd_packet_init(&p[i], i, &step[0]), 0);
+	for (unsigned pair = 0; pair < STEPS * STEPS; pair++) {
+		const struct qd_keyfile *own = &step[pair / STEPS], *other = &step[pair % STEPS];
+		unit_case("steps %u and %u", pair / STEPS, pair % STEPS);
+		const bool heard = deaf(p, (const struct qd_keyfile *const[]){own, own, other}) == 0;
+		UNIT_EQUAL(qd_packet_is_compatible(&p[1], other), heard);
+	}
+	struct qd_keyfile wrong[] = {step[STEPS - 1], step[STEPS - 1], step[STEPS - 1]};
+	wrong[0].cluster[0] ^= 1;
+	wrong[1].slot[0].key[0] ^= 1;
+	wrong[2].slot[0].number++;
+	for (unsigned i = 0; i < 3; i++)
+		UNIT_OK(!qd_packet_is_compatible(&p[1], &wrong[i]));
+}
+
 static void other_cluster_is_no_new_key(void)
 {
 	struct qd_packet one;
@@ -534,6 +555,7 @@ static const struct unit_test TESTS[] = {
 	{"packets of a second implementation open, and are sealed the same", golden},
 	{"no nonce comes twice, of one process or of two", nonces_are_new},
 	{"the key is changed over three parties without a moment of deafness", roll_over},
+	{"keys are compatible exactly if both parties hear each other", compatible_keys_are_heard},
 	{"a step left out is noticed", a_step_left_out},
 	{"the key of another cluster is not taken", other_cluster_is_no_new_key},
 	{"closing leaves no key behind", wiped},

@@ -412,6 +412,22 @@ static void detection_follows_the_configuration(void)
 	UNIT_OK(one.detection.ns > before.ns);
 }
 
+static void shows_who_rejoins(void)
+{
+	struct qd_view *view = &node.cluster.stored.installed;
+	begin_node();
+	node.cluster.state = QD_CLUSTER_MEMBER;
+	*view = (struct qd_view){.epoch = qd_epoch_make(1, 3), .members = 7, .incarnation = {5, 8, 4}};
+	node.cluster.members[1].incarnation = 9;
+	node.cluster.members[2].incarnation = 4;
+	for (; view->incarnation[1] <= 9; view->incarnation[1]++) {
+		qd_control_snapshot_update(&node, (struct qd_mono){10}, &one);
+		for (uint32_t id = 1; id <= 3; id++)
+			UNIT_EQUAL((one.views.news_flags[id - 1] & QD_CONTROL_REJOINING) != 0,
+				   id == 2 && view->incarnation[1] == 8);
+	}
+}
+
 /* A proof that is 350 us old when it comes falls below 400 us; the same one again is none. */
 static void notes_proofs(void)
 {
@@ -490,6 +506,7 @@ static const struct unit_test TESTS[] = {
 	{"subscribers are told of what they wait for, not of instants and counters", differs},
 	{"links that are used are shown, with their counters", shows_links},
 	{"the time of detection is that of the present configuration", detection_follows_the_configuration},
+	{"a restarted member rejoins until a view has its new incarnation", shows_who_rejoins},
 	{"each new proof of quorum is noted once, by its age", notes_proofs},
 	{"a witness that does not answer is not counted as present", silent_witness},
 	{"a network is shown with what its interface says of it", shows_networks},

@@ -119,13 +119,14 @@ json_t *qd_json_node_details(const struct qd_control_snapshot *s, uint32_t id)
 			qd_json_append(links, link_of(s, &s->links[i]));
 	}
 	return json_pack(
-		"{s:s,s:b,s:b,s:o,s:o,s:o,s:o,s:b,s:s,s:o,s:o,s:s?}", "state", qd_why_node_state(s, id),
+		"{s:s,s:b,s:b,s:o,s:o,s:o,s:o,s:b,s:s,s:o,s:o,s:s?,s:b}", "state", qd_why_node_state(s, id),
 		"member", qd_set_has(v->members, id), "paused", qd_set_has(votes->paused, id), "weight",
 		qd_json_integer(votes->weight[id - 1]), "vote", qd_json_integer(qd_votes_of(votes, id)),
 		"incarnation", qd_json_integer(v->incarnation[id - 1]), "configuration",
 		qd_json_tag(v->tags[id - 1]), "has_vote", (v->news_flags[id - 1] & QD_NEWS_NO_VOTE) == 0,
 		"store", qd_why_store_name(qd_why_store_health(s, id)), "replayed",
-		qd_json_integer(s->replayed[id - 1]), "links", links, "unfit", qd_why_unfit_code(s, id));
+		qd_json_integer(s->replayed[id - 1]), "links", links, "unfit", qd_why_unfit_code(s, id),
+		"rejoining", (v->news_flags[id - 1] & QD_CONTROL_REJOINING) != 0);
 }
 
 /* ------------------------------------------------ warnings */

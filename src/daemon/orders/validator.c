@@ -101,15 +101,34 @@ static int reload(struct qd_validator *v, struct qd_validation *r)
 	if (v->key_file[0] != '\0')
 		(void)qd_keyfile_read(v->key_file, &r->keys, r->keys_why); /* `keys` tells */
 	const int rc = qd_shell_config_load(v->file, &r->conf, &r->messages);
-	struct qd_keyfile next = {0};
-	if (rc != 0 || r->conf.key_file[0] == '\0' ||
-	    qd_keyfile_read(r->conf.key_file, &next, r->next_keys_why) == 0)
-		r->next_keys_why[0] = '\0';
-	memcpy(r->next_cluster, next.cluster, sizeof r->next_cluster);
-	qd_keyfile_wipe(&next);
 	return rc != 0 || r->conf.has_cluster
 		       ? rc
 		       : qd_conf_load_change(v->file, NULL, 0, &v->accepted, &r->conf, &r->messages);
+}
+
+/* A test's watchdog is a file. */
+static bool finds_watchdog(const struct qd_conf *conf, char why[QD_WATCHDOG_WHY_MAX])
+{
+	const int rc = qd_watchdog_probe(conf->watchdog_device, &conf->times, why);
+	return rc == 0 || (rc == -ENOTTY && conf->has_test_ids);
+}
+
+static int restart(const struct qd_validator *v, struct qd_validation *r)
+{
+	char why[QD_WATCHDOG_WHY_MAX];
+	const int rc = qd_shell_config_load(v->file, &r->conf, &r->messages);
+	if (rc != 0)
+		return rc;
+	(void)qd_keyfile_read(r->conf.key_file, &r->keys, r->keys_why); /* `keys` tells */
+	if (r->conf.watchdog != QD_CONF_WATCHDOG_REQUIRED || finds_watchdog(&r->conf, why))
+		return 0;
+	refuse(r, -QD_ERR_CONFIG, why);
+	return r->status;
+}
+
+static bool has_text(enum qd_validator_slot which)
+{
+	return which != QD_VALIDATOR_RELOAD && which != QD_VALIDATOR_RESTART;
 }
 
 static void note_accepted(struct qd_validator *v)
@@ -134,17 +153,19 @@ static void validate(struct qd_validator *v, enum qd_validator_slot which)
 	r->groups = NULL;
 	if (which == QD_VALIDATOR_RELOAD)
 		r->status = reload(v, r);
+	else if (which == QD_VALIDATOR_RESTART)
+		r->status = restart(v, r);
 	else if (which == QD_VALIDATOR_STORED)
 		r->status = qd_conf_load_agreed(v->file, &text, slot->node_id, &r->conf, &r->messages);
 	else
 		r->status = qd_conf_load_next(v->file, &text, slot->node_id, &r->conf, &r->messages);
-	if (r->status == 0 && which != QD_VALIDATOR_RELOAD)
+	if (r->status == 0 && has_text(which))
 		r->status = qd_conf_check_permissions(v->file, &r->conf, &r->messages);
 	if (r->status == 0 && which != QD_VALIDATOR_STORED)
 		check_watchdog(r);
 	if (r->status == 0 && (which == QD_VALIDATOR_CHANGE || which == QD_VALIDATOR_PRECHECK))
 		r->status = qd_endpoints_check(slot->name, &r->conf, &slot->known, &r->messages);
-	if (r->status == 0 && which != QD_VALIDATOR_RELOAD)
+	if (r->status == 0 && has_text(which))
 		r->status = qd_conf_groups(&text, &r->conf, &r->groups, &r->messages);
 	else if (which == QD_VALIDATOR_STORED)
 		r->groups = groups_alone(&text);
@@ -281,7 +302,7 @@ bool qd_validator_ask(struct qd_validator *v, enum qd_validator_slot which, cons
 		      uint32_t node_id, struct qd_mono now)
 {
 	struct slot *slot = &v->slots[which];
-	qd_assert((text == NULL) == (which == QD_VALIDATOR_RELOAD));
+	qd_assert((text != NULL) == has_text(which));
 	if (atomic_load(&slot->state) != FREE)
 		return false;
 	slot->timed_out = false;

@@ -14,6 +14,7 @@
 
 enum qd_validator_slot {
 	QD_VALIDATOR_RELOAD = 0, /* what a start would begin with now: no text */
+	QD_VALIDATOR_RESTART,	 /* the same, with what that start would wait for */
 	QD_VALIDATOR_STORED,	 /* came into force */
 	QD_VALIDATOR_CHANGE,	 /* an administrator proposes it */
 	QD_VALIDATOR_PRECHECK,	 /* the leader asks whether this machine could take it */
@@ -36,7 +37,7 @@ void qd_validator_set_endpoints(struct qd_validator *v, const struct qd_conf *ru
 
 bool qd_validator_is_free(const struct qd_validator *v, enum qd_validator_slot which);
 
-/* `text` is copied; NULL with RELOAD. node_id: of this node. False: the slot is in use. */
+/* `text` is copied; NULL with RELOAD and RESTART. node_id: of this node. False: the slot is in use. */
 bool qd_validator_ask(struct qd_validator *v, enum qd_validator_slot which, const struct qd_conf_text *text,
 		      uint32_t node_id, struct qd_mono now);
 
@@ -45,14 +46,13 @@ struct qd_validation {
 	int status; /* as qd_conf_load(); -QD_ERR_TIMEOUT: it took too long */
 	struct qd_conf conf;
 	struct qd_conf_messages messages; /* there is one with every status but 0 */
-	/* Not with RELOAD; with STORED perhaps also after an error. A caller that takes it sets it to NULL, and
+	/* Only of a text; with STORED perhaps also after an error. A caller that takes it sets it to NULL, and
 	 * frees it. */
 	struct qd_table *groups;
-	/* With RELOAD, whatever the status: the key file, for the caller to wipe. It has no keys if it cannot be used. */
+	/* For the caller to wipe; without keys if it cannot be used. With RELOAD the key file that is in use, whatever
+	 * the status; with RESTART that of `conf`. */
 	struct qd_keyfile keys;
 	char keys_why[QD_KEYFILE_WHY_MAX];
-	char next_keys_why[QD_KEYFILE_WHY_MAX]; /* not empty: a start could not use the key_file of `conf` */
-	uint8_t next_cluster[QD_KEYFILE_CLUSTER_BYTES]; /* of that file */
 };
 /* NULL: no result yet. With STORED the real result follows a timeout: that text stays in force, and nobody asks again. */
 struct qd_validation *qd_validator_done(struct qd_validator *v, enum qd_validator_slot which,

@@ -34,11 +34,6 @@ static const json_t *node_in(const struct sight *s, const char *name)
 	return qd_shown_find(json_object_get(s->status, "nodes"), name);
 }
 
-static json_int_t epoch_of(const struct sight *s)
-{
-	return json_integer_value(json_object_get(json_object_get(s->status, "view"), "epoch"));
-}
-
 static bool differs(const json_t *a, const json_t *b, const char *key)
 {
 	return json_equal(json_object_get(a, key), json_object_get(b, key)) == 0;
@@ -58,7 +53,7 @@ static bool is_settled(const struct sight *s, const char *name, const struct sig
 	else if (old != NULL && qd_prop_number(node, "incarnation") <= qd_prop_number(old, "incarnation"))
 		(void)snprintf(why, TEXT_BYTES,
 			       "%s has not restarted, and \"quorumctl log\" there names the cause", name);
-	else if (old != NULL && epoch_of(s) <= epoch_of(before)) /* that view has the quorumd before it */
+	else if (qd_prop_true(node, "rejoining"))
 		(void)snprintf(why, TEXT_BYTES, "%s has not joined again", name);
 	else if (!json_is_string(json_object_get(node, "version")) && old != NULL)
 		(void)snprintf(why, TEXT_BYTES, "%s has not told its version", name);
@@ -95,15 +90,22 @@ static bool settle(const char *socket, const char *name, const struct sight *bef
 	}
 }
 
-/* False: `why` names a group that the restart has disturbed, or a node that it has left worse off. */
+/* False: `why` names a group that the restart has disturbed, or a node that is worse off since. */
 static bool is_unharmed(const struct sight *before, const struct sight *after, const char *name,
 			char why[TEXT_BYTES])
 {
 	const json_t *groups = json_object_get(before->groups, "groups");
+	const json_t *nodes = json_object_get(before->status, "nodes");
 	const json_t *unfit = json_object_get(node_in(after, name), "unfit");
 	why[0] = '\0';
 	if (json_is_string(unfit) && differs(node_in(before, name), node_in(after, name), "unfit"))
 		(void)snprintf(why, TEXT_BYTES, "%s is unfit now (%s)", name, json_string_value(unfit));
+	for (size_t i = 0; why[0] == '\0' && i < json_array_size(nodes); i++) {
+		const char *other = qd_text_at(json_array_get(nodes, i), "name");
+		if (qd_prop_true(json_array_get(nodes, i), "member") &&
+		    !qd_prop_true(node_in(after, other), "member"))
+			(void)snprintf(why, TEXT_BYTES, "%s is no longer a member", other);
+	}
 	for (size_t i = 0; why[0] == '\0' && i < json_array_size(groups); i++) {
 		const json_t *old = json_array_get(groups, i);
 		const json_t *g =
