@@ -10,6 +10,7 @@
 #   guest_power_cut NAME          SIGKILL of QEMU: what the guest's page cache held is gone
 #   guest_down NAME               QMP quit, after `sync` in the guest
 #   guest_forget NAME             it has ended by itself
+#   guest_lose_disk NAME          its system disk fails, until QEMU is started again
 #   guest_pause/_resume NAME      QMP stop/cont: the guest's clocks stand still
 #   guest_freeze/_thaw NAME       SIGSTOP/SIGCONT of QEMU: the guest's clocks jump on resume
 #   link_cut/link_join NAME N     take the guest's tap N off its bridge (silent drop) and put it back
@@ -247,16 +248,22 @@ guest_has_code_room() {
 
 guest_qmp() { (cd "$VM_RUN" && python3 "$VM_HERE/guest.py" qmp "$1.qmp" "$2" "${3:-{\}}"); }
 
-guest_power_cut() {
-  local pid=${guest_pid[$1]}
-  unset "guest_pid[$1]"
-  { kill -KILL "$pid"; wait "$pid"; } 2>/dev/null
-  return 0
+# Its first disk is replaced by one without sectors, so every read and write fails. QEMU 10 crashes after a drive_del.
+guest_lose_disk() {
+  local device
+  device=$(guest_qmp "$1" query-block | gojq -er '.[] | select(.device == "virtio0") | .qdev') &&
+    guest_qmp "$1" blockdev-add '{"driver": "null-co", "node-name": "lost", "size": 0}' >/dev/null &&
+    guest_qmp "$1" qom-set '{"path": "'"$device"'", "property": "drive", "value": "lost"}' >/dev/null
 }
 
+guest_power_cut() { kill -KILL "${guest_pid[$1]}"; guest_forget "$1"; } 2>/dev/null
+
+# A crash of the emulator must not pass for a reset or a power cut.
 guest_forget() {
-  wait "${guest_pid[$1]}"
+  local status=0
+  wait "${guest_pid[$1]}" || status=$?
   unset "guest_pid[$1]"
+  ((status <= 128 || status == 128 + 9)) || fail "the QEMU of $1 has ended by SIG$(kill -l "$status")"
 }
 
 guest_down() {

@@ -86,9 +86,10 @@ switch_reboots() { unplug target "${nodes[@]}"; pg_for_seconds 45; plug target "
 owner_root_freezes() { fatal 3 "(fsfreeze -f /; sleep 40; fsfreeze -u /) >/dev/null 2>&1 &"; pg_for_seconds 42; }
 # Somebody switches it off after a minute, and repairs it.
 owner_root_dies() {
-  guest_qmp "$owner" human-monitor-command '{"command-line": "drive_del virtio0"}' >/dev/null
+  guest_lose_disk "$owner"
   fatal 5 "echo 3 >/proc/sys/vm/drop_caches"
   pg_for_seconds 60
+  guest_log_has "$owner" 'I/O error, dev vda' || problems+="; its disk has not failed"
   guest_power_cut "$owner"
 }
 owner_out_of_memory() { fatal 90 "tail /dev/zero"; }

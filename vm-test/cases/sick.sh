@@ -141,10 +141,7 @@ strike() {
   case $1 in
     forks | memory | thrash) guest_exec "$2" "setsid harm $1 ${3:-$((SICK_S + 10))} </dev/null >/dev/null 2>&1 &" ;;
     hang) guest_exec "$2" sync && throttle "$2" 1 && guest_exec "$2" "echo 3 >/proc/sys/vm/drop_caches" ;;
-    failure)
-      guest_exec "$2" sync && guest_qmp "$2" human-monitor-command '{"command-line": "drive_del virtio0"}' &&
-        guest_exec "$2" "echo 3 >/proc/sys/vm/drop_caches"
-      ;;
+    failure) guest_exec "$2" sync && guest_lose_disk "$2" && guest_exec "$2" "echo 3 >/proc/sys/vm/drop_caches" ;;
   esac
 }
 
