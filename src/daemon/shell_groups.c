@@ -462,11 +462,16 @@ bool qd_shell_groups_resource(struct qd_shell_groups *g, const struct qd_order *
 	while (resource == 0 && at + 1 < QD_RESOURCES_MAX && shown.resources[at] != QD_RESOURCE_ONLINE)
 		at++;
 	const struct qd_table_group *found = find(g, group);
-	const bool paused = found != NULL && found->maintenance != 0;
-	if (!reset && (paused || shown.resources[at] != QD_RESOURCE_ONLINE)) {
+	if (!reset && found != NULL && found->maintenance != 0) {
+		(void)snprintf(
+			why, why_cap,
+			"it is in maintenance there: \"quorumctl maintenance off %s --group %s\" first",
+			g->config.conf->nodes[found->maintenance].name, qd_table_key(g->table, found));
+		return false;
+	}
+	if (!reset && shown.resources[at] != QD_RESOURCE_ONLINE) {
 		const char *state = qd_resource_state_name(shown.resources[resource != 0 ? at : 0]);
-		(void)snprintf(why, why_cap, "it is %s there, and only what is online can %s",
-			       paused ? "in maintenance" : state, verb);
+		(void)snprintf(why, why_cap, "it is %s there, and only what is online can %s", state, verb);
 		return false;
 	}
 	if (reset)

@@ -34,7 +34,7 @@ maintained() {
 }
 
 @test "the command that a refusal names ends the maintenance of that group alone" {
-  for refused in 'web:group move web' 'web:group stop web' 'mail:resource fail mail/mail' 'farm@beta:resource fail farm@beta/farm'; do
+  for refused in 'web:group move web' 'web:group stop web' 'mail:resource restart mail/mail' 'farm@beta:resource fail farm@beta/farm'; do
     ctl 3 maintenance on beta
     read -ra words <<<"${refused#*:}"
     run -1 ctl 3 "${words[@]}"
