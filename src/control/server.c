@@ -238,7 +238,8 @@ void qd_control_server_service(struct qd_control_server *s)
 
 void qd_control_server_push(struct qd_control_server *s, const struct qd_control_snapshot *snapshot)
 {
-	bool differs = qd_control_snapshot_differs(&s->snapshot, snapshot);
+	bool differs = qd_control_snapshot_differs(&s->snapshot, snapshot) ||
+		       memcmp(s->snapshot.node_names, snapshot->node_names, sizeof snapshot->node_names) != 0;
 	uint64_t sequence = s->snapshot.sequence + (differs ? 1 : 0);
 	s->snapshot = *snapshot;
 	s->snapshot.sequence = sequence;

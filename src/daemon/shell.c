@@ -150,7 +150,7 @@ static void repair_run_dir(struct qd_shell *s)
 
 static void serve(struct qd_shell *s)
 {
-	bool stepped = false;
+	bool stepped = false, reconfigured = false;
 	s->now = qd_clock_now(); /* after the descriptors were read, so that no answer is newer than this */
 	stamp(s);
 	if (s->net != NULL) {
@@ -159,7 +159,7 @@ static void serve(struct qd_shell *s)
 		qd_rpc_tick(s->rpc, s->now);
 		qd_shell_reports_tick(s);
 		qd_control_networks_tick(s->networks, s->now);
-		qd_shell_apply(s);
+		reconfigured = qd_shell_apply(s);
 	}
 	qd_shell_reload(s);
 	qd_shell_poll_restart(s);
@@ -187,7 +187,9 @@ static void serve(struct qd_shell *s)
 		if (monitor->has_probed)
 			qd_shell_show_exposed(s, monitor->exposed);
 	}
-	if (stepped)
+	if (reconfigured)
+		qd_shell_show(s);
+	else if (stepped)
 		qd_shell_show_changes(s);
 	qd_control_server_tick(s->control, s->now);
 }

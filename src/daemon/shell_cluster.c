@@ -340,7 +340,7 @@ static void probe_store(struct qd_shell *s)
 	notify_condition(s);
 }
 
-void qd_shell_apply(struct qd_shell *s)
+bool qd_shell_apply(struct qd_shell *s)
 {
 	struct qd_conf_text body;
 	char name[QD_CLUSTER_CONF_NAME_MAX];
@@ -364,12 +364,13 @@ void qd_shell_apply(struct qd_shell *s)
 	}
 	if (!qd_validator_is_free(s->validator, QD_VALIDATOR_STORED) ||
 	    !qd_shell_config_changed(s->config, &s->cluster->applying, &body))
-		return;
+		return r != NULL;
 	qd_cluster_conf_name(s->cluster->applying, name);
 	body.name = name;
 	const bool asked =
 		qd_validator_ask(s->validator, QD_VALIDATOR_STORED, &body, s->conf.node_id, s->now);
 	qd_assert(asked);
+	return r != NULL;
 }
 
 void qd_shell_reload_cluster(struct qd_shell *s, const struct qd_validation *r)

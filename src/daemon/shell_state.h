@@ -134,8 +134,9 @@ void qd_shell_stop_leftovers(struct qd_shell *s); /* while the groups cannot be 
 int qd_shell_begin(struct qd_shell *s);
 qd_conf_same_subnet_fn qd_shell_same_subnet; /* by this machine's interfaces as they are now */
 void qd_shell_interfaces_changed(void *shell);
-/* Probes the state store. Validates a configuration that was stored, and then applies what can change at run time. */
-void qd_shell_apply(struct qd_shell *s);
+/* Probes the state store. Validates a configuration that was stored, and then applies what can change at run time.
+ * True: one was applied or refused. */
+bool qd_shell_apply(struct qd_shell *s);
 bool qd_shell_is_stale(const struct qd_shell *s); /* the configuration in force is not yet the one in use */
 const char *qd_shell_unapplied(const struct qd_shell *s); /* why it cannot be used here; "": it can */
 qd_validate_change_fn qd_shell_validate_change;
