@@ -50,6 +50,18 @@ static int find_place(struct qd_state_slots *s, int dir_fd, uint32_t i, char *wh
 	return -QD_ERR_REFUSED;
 }
 
+int qd_state_slots_locate(struct qd_state_slots *s, char *why)
+{
+	const int dir_fd = open(s->dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (dir_fd < 0)
+		return complain(why, "cannot be opened", s->dir);
+	int rc = 0;
+	for (uint32_t i = 0; i < QD_STATE_SLOTS && rc == 0; i++)
+		rc = s->file[i].fd >= 0 ? find_place(s, dir_fd, i, why) : 0;
+	(void)close(dir_fd); /* read-only: nothing can be lost */
+	return rc;
+}
+
 /* ------------------------------------------------ reading */
 
 static int read_slot(struct qd_state_slots *s, uint32_t i, char *why)

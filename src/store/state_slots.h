@@ -33,6 +33,9 @@ struct qd_state_slots {
 int qd_state_slots_open(struct qd_state_slots *s, const char *dir, const struct qd_state_origin *self,
 			bool create, char *why);
 
+/* After an opening without create: notes where the files lie. 0, or an error and why as there. */
+int qd_state_slots_locate(struct qd_state_slots *s, char *why);
+
 /* Make *kept durable in the file that is not the newest, with the reserve if need be. 0, or -QD_ERR_IO and why; then the newest is what it was. */
 int qd_state_slots_write(struct qd_state_slots *s, const struct qd_state *stored, char *why);
 

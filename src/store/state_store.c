@@ -418,6 +418,20 @@ int qd_state_create(const struct qd_state_options *options, char *why)
 	return rc;
 }
 
+int qd_state_inspect(const struct qd_state_options *options, enum qd_state_found *found, char *why)
+{
+	const struct qd_state_origin self = self_of(options);
+	struct qd_state_slots slots;
+	int rc = qd_state_slots_open(&slots, options->state_dir, &self, false, why);
+	if (rc == 0)
+		rc = qd_state_slots_locate(&slots, why);
+	if (rc == 0)
+		rc = validate_node(&slots, why);
+	*found = validate_place(&slots);
+	qd_state_slots_close(&slots);
+	return rc == -QD_ERR_NOT_FOUND ? 0 : rc;
+}
+
 static int peek(const char *state_dir, struct qd_state *stored, uint32_t *node_id, char *why)
 {
 	const struct qd_state_origin nobody = {.node_id = QD_NODE_ID_MIN};

@@ -57,6 +57,9 @@ int qd_state_peek_used(const char *state_dir, struct qd_conf_header *head, uint3
 int qd_state_open(const struct qd_state_options *options, struct qd_state_store **out,
 		  struct qd_state *stored, enum qd_state_found *found, char *why);
 
+/* What qd_state_open() would find or refuse. Changes nothing, and needs no first configuration. */
+int qd_state_inspect(const struct qd_state_options *options, enum qd_state_found *found, char *why);
+
 /* `cluster create`: the first store of a node, with a vote. -QD_ERR_REFUSED: there is one already. No thread. */
 int qd_state_create(const struct qd_state_options *options, char *why);
 

@@ -199,9 +199,10 @@ refused() {
   { ctl 1 config show && cat "$T/groups"; } | ctl 1 config apply - --yes
   tgt_wait 30 is 1 web "online on beta"
   cp "$T/n2/conf.yaml" "$T/good"
-  for typo in 's/^log:/lgo:/@conf.yaml:.*lgo' 's/key$/kye/@key_file: .*kye' 's/key$/other/@other. does not have the key' \
-    's/key$/outdated/@outdated. does not have the key' 's/state$/stat/@state_dir: expected .*state, found .*stat:' \
+  for typo in 's/^log:/lgo:/@conf.yaml:.*lgo' 's/key$/kye/@key_file: .*kye' 's/key$/other/@another cluster than that of the key file' \
+    's/key$/outdated/@outdated. does not match the keys' 's/state$/stat/@state_dir: expected .*state, found .*stat:' \
     's/run$/rum/@run_dir: expected .*run, found .*rum:' 's/^node: 2/node: 3/@this machine is node 2' \
+    's/machine_id: 0/machine_id: 1/@belong to another machine' "s|^api:|&\n  socket: $T/sock|@api.socket: expected" \
     "s|^log:|watchdog: required\nwatchdog_device: $T/dog\n&|@watchdog: .*/dog"; do
     sed "${typo%@*}" "$T/good" >"$T/n2/conf.yaml"
     refused "${typo#*@}"
@@ -212,7 +213,24 @@ refused() {
   refused 'would wait for the state store: .*not permitted'
   chattr -i "$T/n2/state"/kept.[01]
   tgt_wait 30 field_is 2 '.nodes[1].store' ok
+  mv "$T/n2/state"/kept.[01] "$T"
+  refused 'was removed or replaced'
+  cp -a "$T"/kept.[01] "$T/n2/state"
+  refused 'was removed or replaced'
+  mv "$T"/kept.[01] "$T/n2/state"
   ctl 1 node restart beta
+}
+
+@test "an order finds a node by its new name" {
+  groups_start 1 2 3
+  for step in gamma/g1 g1/g2 g2/g3; do
+    ctl 1 config show | sed "s/^  ${step%/*}:/  ${step#*/}:/" | ctl 1 config apply - --yes
+    for n in 1 2 3; do
+      tgt_wait 10 field_is $n '.nodes[2] | [.name, .version != null] | join(" ")' "${step#*/} true"
+      run -1 ctl $n node restart "${step#*/}"
+      [[ $output == *"node ${step#*/}: quorumd does not run under systemd"* ]]
+    done
+  done
 }
 
 @test "cluster restart stops when another node leaves meanwhile" {

@@ -12,6 +12,7 @@
 #include "os/watchdog/watchdog.h"
 #include "quorumd/errors.h"
 #include "daemon/peers/shell_config.h"
+#include "store/identity.h"
 #include "store/start.h"
 
 #include <errno.h>
@@ -67,7 +68,8 @@ static void refuse(struct qd_validation *r, int status, const char *why)
 {
 	r->status = status;
 	r->messages.count = 1;
-	(void)snprintf(r->messages.text[0], sizeof(r->messages.text[0]), "%s", why);
+	(void)snprintf(r->messages.text[0], sizeof(r->messages.text[0]), "%.*s", QD_CONF_MESSAGE_BYTES - 1,
+		       why);
 }
 
 /* ------------------------------------------------ the thread's side */
@@ -113,14 +115,23 @@ static bool finds_watchdog(const struct qd_conf *conf, char why[QD_WATCHDOG_WHY_
 	return rc == 0 || (rc == -ENOTTY && conf->has_test_ids);
 }
 
+static bool inspects_store(struct qd_validation *r, char why[QD_STATE_WHY_MAX])
+{
+	struct qd_state_options self = {.state_dir = r->conf.state_dir, .node_id = r->conf.node_id};
+	uint8_t boot_id[QD_QDISK_ID_BYTES];
+	memcpy(self.cluster_id, r->keys.cluster, sizeof self.cluster_id);
+	return qd_identity_read(&r->conf, self.machine_id, boot_id, why, QD_STATE_WHY_MAX) == 0 &&
+	       qd_state_inspect(&self, &r->store, why) == 0;
+}
+
 static int restart(const struct qd_validator *v, struct qd_validation *r)
 {
-	char why[QD_WATCHDOG_WHY_MAX];
+	char why[QD_STATE_WHY_MAX];
 	const int rc = qd_shell_config_load(v->file, &r->conf, &r->messages);
-	if (rc != 0)
-		return rc;
-	(void)qd_keyfile_read(r->conf.key_file, &r->keys, r->keys_why); /* `keys` tells */
-	if (r->conf.watchdog != QD_CONF_WATCHDOG_REQUIRED || finds_watchdog(&r->conf, why))
+	if (rc != 0 || qd_keyfile_read(r->conf.key_file, &r->keys, r->keys_why) != 0)
+		return rc; /* with 0, `keys` tells */
+	if (inspects_store(r, why) &&
+	    (r->conf.watchdog != QD_CONF_WATCHDOG_REQUIRED || finds_watchdog(&r->conf, why)))
 		return 0;
 	refuse(r, -QD_ERR_CONFIG, why);
 	return r->status;

@@ -11,6 +11,7 @@
 #include "net/keyfile.h"
 #include "os/loop.h"
 #include "store/drift.h"
+#include "store/state_store.h"
 
 enum qd_validator_slot {
 	QD_VALIDATOR_RELOAD = 0, /* what a start would begin with now: no text */
@@ -53,6 +54,7 @@ struct qd_validation {
 	 * the status; with RESTART that of `conf`. */
 	struct qd_keyfile keys;
 	char keys_why[QD_KEYFILE_WHY_MAX];
+	enum qd_state_found store; /* with RESTART, status 0 and keys */
 };
 /* NULL: no result yet. With STORED the real result follows a timeout: that text stays in force, and nobody asks again. */
 struct qd_validation *qd_validator_done(struct qd_validator *v, enum qd_validator_slot which,
