@@ -191,8 +191,8 @@ static void explain_maintenance(const struct about *a)
 	if (qd_set_has(a->s->views.members, a->group->maintenance))
 		explain(a,
 			"Group %s is in maintenance on %s, and does not start until \"quorumctl maintenance "
-			"off %s\".",
-			a->name, node, node);
+			"off %s --group %s\".",
+			a->name, node, node, qd_table_key(qd_control_groups_table(a->groups), a->group));
 	else
 		explain(a,
 			"Group %s is in maintenance on %s, which is not a member: it may run there, and "
