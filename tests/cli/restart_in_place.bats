@@ -10,7 +10,7 @@ setup() {
   load views
   load groups
   groups_agent
-  supervisors=()
+  supervisors=() MOUNTS=()
   # Half the default times: the next quorumd must be back before the others form a view without it.
   VIEWS_RENEW=1500ms VIEWS_DELAY=325ms views_conf node_majority alpha beta gamma
   echo "groups: {web: {script: $T/agent, preferred_owners: beta}, db: {script: $T/agent, owners: alpha}}" >"$T/groups"
@@ -18,7 +18,7 @@ setup() {
 
 teardown() {
   local pid
-  chattr -f -i "$T/n2/state"/kept.[01] || true
+  [ ${#MOUNTS[@]} = 0 ] || umount -l "${MOUNTS[@]}"
   [ ${#supervisors[@]} = 0 ] || kill "${supervisors[@]}" || true # else it has ended
   for pid in $(daemon_of '[123]'); do kill "$pid"; done
   cluster_stop
@@ -190,6 +190,9 @@ refused() {
 }
 
 @test "a restart is refused, with the reason, if the next start could not use the node's file, key, watchdog or store" {
+  state=$T/n2/state
+  own_disk "$state"
+  build/quorumctl cluster create "$T/n2/conf.yaml"
   cp "$T/key" "$T/outdated"
   for step in add use retire; do build/quorumctl keygen --$step "$T/key"; done
   build/quorumctl keygen "$T/other"
@@ -208,16 +211,17 @@ refused() {
     refused "${typo#*@}"
   done
   cp "$T/good" "$T/n2/conf.yaml"
-  chattr +i "$T/n2/state"/kept.[01]
+  chattr +i "$state"/kept.[01]
   tgt_wait 30 field_is 2 '.nodes[1].store' unwritable
   refused 'would wait for the state store: .*not permitted'
-  chattr -i "$T/n2/state"/kept.[01]
+  chattr -i "$state"/kept.[01]
   tgt_wait 30 field_is 2 '.nodes[1].store' ok
-  mv "$T/n2/state"/kept.[01] "$T"
+  mkdir "$state/aside"
+  mv "$state"/kept.[01] "$state/aside"
   refused 'was removed or replaced'
-  cp -a "$T"/kept.[01] "$T/n2/state"
+  cp -a "$state"/aside/* "$state"
   refused 'was removed or replaced'
-  mv "$T"/kept.[01] "$T/n2/state"
+  mv "$state"/aside/* "$state"
   ctl 1 node restart beta
 }
 

@@ -29,14 +29,6 @@ teardown() {
   for at in "${MOUNTS[@]}"; do umount -l "$at"; done
 }
 
-own_disk() {
-  local image=$T/disk${#MOUNTS[@]}
-  mkdir -p "$1"
-  mkfs.ext4 -q -m 0 -N 64 -I 256 "$image" 8m >/dev/null
-  mount -o loop "$image" "$1"
-  MOUNTS+=("$1")
-}
-
 NAMES=('' alpha beta gamma)
 
 # L leads, M and N follow.

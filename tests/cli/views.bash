@@ -42,6 +42,15 @@ YAML
   done
 }
 
+# own_disk FOLDER: on a small ext4, where chattr +i also fails the writes to an open file. The teardown unmounts MOUNTS.
+own_disk() {
+  local image=$BATS_TEST_TMPDIR/disk${#MOUNTS[@]}
+  mkdir -p "$1"
+  mkfs.ext4 -q -m 0 -N 64 -I 256 "$image" 8m >/dev/null
+  mount -o loop "$image" "$1"
+  MOUNTS+=("$1")
+}
+
 views_start() {
   local n
   for n in "$@"; do node_start "$n"; done
