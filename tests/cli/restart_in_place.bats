@@ -43,6 +43,18 @@ adopted() {
   [ "$(grep -c 'adopted here' "$T/n$1/log")" = 1 ] && sees "$1" 3
 }
 
+# refused PATTERN: whichever node is asked to restart beta
+refused() {
+  local n first
+  first=$(daemon_of 2)
+  for n in 1 2; do
+    run -1 ctl $n node restart beta
+    grep "node beta: .*$1" <<<"$output"
+  done
+  grep "the restart is called off: .*$1" "$T/n2/log"
+  [ "$(daemon_of 2)" = "$first" ]
+}
+
 @test "restarts in place change neither the history nor since when a group is online" {
   groups_start 1 2 3
   for group in web:beta db:alpha; do tgt_wait 30 is 1 "${group%:*}" "online on ${group#*:}"; done
@@ -175,18 +187,6 @@ rights() {
   run -1 ctl 1 node restart beta
   [[ $output == *'quorum-reexec has ended there: use systemctl kill'* ]]
   [ "$(daemon_of 2)" = "$next" ]
-}
-
-# refused PATTERN: whichever node is asked to restart beta
-refused() {
-  local n first
-  first=$(daemon_of 2)
-  for n in 1 2; do
-    run -1 ctl $n node restart beta
-    grep "node beta: .*$1" <<<"$output"
-  done
-  grep "the restart is called off: .*$1" "$T/n2/log"
-  [ "$(daemon_of 2)" = "$first" ]
 }
 
 @test "a restart is refused, with the reason, if the next start could not use the node's file, key, watchdog or store" {
