@@ -1,8 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
 # A kept run: SEEDS schedules of ten simulated minutes, in a hundred chunks, JOBS (2) at a time. Chunks that passed are kept in DIR
-# (build/kept): a run that was ended, or whose failures were mended, goes on with the others. Commands, results, the revision
-# of every chunk and fault coverage go to tests/data/runs/.
+# (build/kept): a run that was ended goes on with the others, unless the simulator's sources have changed. Commands, results,
+# the revision and fault coverage go to tests/data/runs/.
 # usage: [SEEDS=n] [JOBS=n] [DIR=path] tests/sim/kept.sh disk|cluster|groups
 set -eu
 kind=${1-} jobs=${JOBS-2} top=${DIR-build/kept}
@@ -14,10 +14,9 @@ cluster) seeds=200000 nodes=(2 5 3 2 4) what='of two to five nodes' ;;
 groups) seeds=200000 nodes=(3 2 3 2 2 3 2 3 2 4) what='of two to four nodes with 1 to 40 groups' farms=(--farm '' --after-farm) ;; # chunk by chunk
 *) sed -n 's/^# usage/usage/p' "$0" >&2; exit 64 ;;
 esac
-chunk=$((seeds / 100)) seeds=${SEEDS-$seeds} dir=$top/$kind
+chunk=$((seeds / 100)) seeds=${SEEDS-$seeds}
 page=tests/data/runs/$kind-$seeds.txt
-sources=(src/{base,codec,core,group,supervisor} witness/{core,peer}.c 'tests/sim/*.[ch]')
-mkdir -p "$dir" tests/data/runs
+sources=(src/{base,codec,core,group,share,supervisor} witness/{core,peer}.c 'tests/sim/*.[ch]')
 
 # The simulator for this processor, with no room for ids and groups that it never uses, and compiled by what a short run of it shows:
 # nearly twice as fast as build/sim, with the same digests.
@@ -36,7 +35,8 @@ build()
 
 revision=$(git log -1 --format=%h -- "${sources[@]}")
 git diff --quiet HEAD -- "${sources[@]}" || { echo "kept.sh: commit first: a kept run names its revision" >&2; exit 1; }
-sim=$top/sim-$revision
+sim=$top/sim-$revision dir=$top/$kind-$revision
+mkdir -p "$dir" tests/data/runs
 if [ ! -x "$sim" ]; then
   build >/dev/null
   cp "$top/fast/sim" "$sim"
@@ -56,9 +56,8 @@ run_chunk()
   local from=$1 to=$(($1 + chunk - 1)) rc=0
   [ "$to" -le "$seeds" ] || to=$seeds
   if grep -qs "^$((to - from + 1)) passed, 0 failed" "$dir/$from"; then return; fi
-  echo "revision $revision" >"$dir/$from.part"
   # shellcheck disable=SC2046 # words
-  "$sim" $(options "$from") >>"$dir/$from.part" 2>&1 || rc=$?
+  "$sim" $(options "$from") >"$dir/$from.part" 2>&1 || rc=$?
   [ $rc -le 1 ] || { echo "chunk $from..$to ended with $rc" >&2; return 1; }
   mv "$dir/$from.part" "$dir/$from"
 }
@@ -98,14 +97,14 @@ missing=$(grep -hE '^never ' "${files[@]}" | sort | uniq -c | awk -v n=${#files[
 scheduled=$(grep -hoE '[0-9]+ scheduled faults' "${files[@]}" | awk '{ n += $1 } END { print n + 0 }')
 {
   echo "# SPDX-License-Identifier: Apache-2.0"
-  echo "$(grep -h '^revision' "${files[@]}" | sort | uniq -c | awk '{ printf "%d chunks at %s, ", $1, $3 }')$(gcc --version | head -n 1)"
+  echo "${#files[@]} chunks at $revision, $(gcc --version | head -n 1)"
   echo "$seeds schedules $what, 10 simulated minutes each: $passed passed, $failed failed"
   [ "$kind" = disk ] || echo "$scheduled scheduled faults, $((scheduled / seeds)) in a schedule on average (faults of single packets, commands and steps not counted)"
   verdicts "${files[@]}"
   echo
   for file in "${files[@]}"; do
     echo "\$ build/sim $(options "${file##*/}")"
-    grep -aE '^revision |^seed [0-9]+: |^digest of | passed, ' "$file"
+    grep -aE '^seed [0-9]+: |^digest of | passed, ' "$file"
   done
   echo
   echo "faults injected, all chunks:"
