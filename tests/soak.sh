@@ -29,7 +29,8 @@ run()
     echo "# SPDX-License-Identifier: Apache-2.0"
     echo "# revision $revision: ${said##*$'\n'}"
     echo "# make soak STAGES=$1: $(date -u +%F), $((SECONDS - begun)) s, $(nproc) cores; the end of its output:"
-    tail -n 100 "build/check/$1.log" | sed "s|$PWD/||g"
+    # Paths are relative to the tree: this one, or the copy that tools/bare.sh makes.
+    tail -n 100 "build/check/$1.log" | sed -e "s|$PWD/||g" -e 's|/srv/quorumd-on-[a-z]*/||g'
   } >"$kept/$1.txt"
 }
 
