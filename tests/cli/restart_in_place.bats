@@ -20,6 +20,7 @@ teardown() {
   local pid
   [ ${#MOUNTS[@]} = 0 ] || umount -l "${MOUNTS[@]}"
   [ ${#supervisors[@]} = 0 ] || kill "${supervisors[@]}" || true # else it has ended
+  for pid in $(reexec_of '[123]'); do kill -CONT "$pid" || true; done # else it has ended
   for pid in $(daemon_of '[123]'); do kill "$pid"; done
   cluster_stop
   tgt_wait 30 has_ended
