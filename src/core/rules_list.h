@@ -92,6 +92,7 @@
 	X(TIEBREAKER_RECORDED, "M.5", "the key shown after a roll-back counts as the last owner's")          \
 	X(TIEBREAKER_TAKEN, "M.5", "a take that was given up hides the holder before it")                    \
 	X(TIEBREAKER_AGES, "M.5", "a tiebreaker's ages are forgotten when it stops counting")                \
+	X(WITNESS_LEADER, "M.5", "a brief holder of the lock hides the leader before it")                    \
 	X(WAIT_FOR_DEAD, "M.5", "unfenced work starts without waiting for nodes outside the view")           \
 	X(RELEASE_UNCOUNTED, "M.6", "the disk is released while a lease depends on it")                      \
 	X(DISK_EPOCH, "M.6", "a view with the disk's vote is below an earlier owner's proposal")             \

@@ -590,6 +590,44 @@ static void remembers_what_the_disk_knew(void)
 	vw_free(w);
 }
 
+/* Node 2 leads node 1, and gets a lock that was renewed a second ago. How long it then waits for nodes outside. */
+static int64_t wait_after_lock_ms(uint32_t last, uint64_t tag_epoch)
+{
+	struct vw *w = vw_new(3, QD_MODEL_NODE_AND_WITNESS);
+	vw_start(w, 1);
+	vw_start(w, 2);
+	vw_run(w, 60000);
+	UNIT_EQUAL(vw_owner(w), 2);
+	struct qd_cluster_context t = turn_of(w, 2);
+	t.c->witness.epoch = 0;
+	t.c->witness.asked_id = 0;
+	qd_tiebreaker_tick(&t);
+	UNIT_OK(asks(w, QD_WITNESS_LOCK));
+	const struct qd_witness_request q = w->out.list[0].u.witness;
+	const struct qd_witness_answer a = {
+		.id = q.id,
+		.incarnation = q.incarnation,
+		.verdict = QD_WITNESS_OK,
+		.tag = {.epoch = tag_epoch},
+		.last = last,
+		.age_ns = (uint64_t)qd_span_ms(1000).ns,
+	};
+	qd_tiebreaker_witness(&t, &a);
+	const struct qd_span wait = qd_mono_sub(qd_mono_max(qd_leader_free_at(t.c, t.times), t.now), t.now);
+	vw_free(w);
+	return wait.ns / qd_span_ms(1).ns;
+}
+
+/* Node 3 has yielded the lock under a running lease. Node 1 may have had it since, for a proposal that it gave up. */
+static void waits_for_the_leader_in_the_tag(void)
+{
+	UNIT_EQUAL(wait_after_lock_ms(3, qd_epoch_make(1, 3)), 8000);
+	UNIT_EQUAL(wait_after_lock_ms(1, qd_epoch_make(1, 3)), 8000);
+	UNIT_EQUAL(wait_after_lock_ms(0, qd_epoch_make(1, 3)), 8000); /* the witness has restarted */
+	UNIT_EQUAL(wait_after_lock_ms(1, qd_epoch_make(1, 1)), 0);    /* a hand-over */
+	UNIT_EQUAL(wait_after_lock_ms(3, qd_epoch_make(1, 1)), 8000);
+}
+
 static bool third_leads(const struct vw *w)
 {
 	return vw_leader(w) == 3;
@@ -622,6 +660,7 @@ static const struct unit_test TESTS[] = {
 	{"and in the view that was promised, when that is proved", given_in_its_view},
 	{"the witness is given to the heir when that has all promises", yielded_when_it_knows},
 	{"who asks for the lock names its configuration, and heeds a newer one", names_its_configuration},
+	{"a brief holder of the lock does not hide the leader before it", waits_for_the_leader_in_the_tag},
 	{"the lock lasts as long as a right", lasts_as_long_as_a_right},
 	{"the heir says that it has all promises", says_that_it_knows},
 	{"the disk counts for a proposal by a round from after its epoch was chosen",

@@ -211,6 +211,14 @@ static void heed_newer(struct qd_cluster_context *t, const struct qd_witness_ans
 	qd_cluster_saw_epoch(c, a->tag.epoch);
 }
 
+/* `id` may have led with the witness until `renewed`. If it has promised to this node, it has passed on what it knows of
+ * leases; otherwise it is waited for. */
+static void note_holder(struct qd_cluster_context *t, uint32_t id, struct qd_mono renewed)
+{
+	if (renewed.ns != 0 && qd_set_has(~qd_set_of(t->c->config.node_id), id))
+		qd_cluster_granted(t->c, id, qd_mono_add(renewed, t->times->wait));
+}
+
 static void locked(struct qd_cluster_context *t, const struct qd_witness_answer *a)
 {
 	struct qd_cluster *c = t->c;
@@ -222,12 +230,12 @@ static void locked(struct qd_cluster_context *t, const struct qd_witness_answer 
 	w->tag = a->tag;
 	memcpy(w->digest, a->digest, QD_DIGEST_BYTES);
 	qd_cluster_saw_epoch(c, a->tag.epoch);
-	/* Leases that the witness renewed before were led by that node. If it has promised to this one, it has passed
-	 * on its knowledge of them; otherwise it is waited for. */
 	const struct qd_mono renewed = {a->age_ns < t->now.ns ? t->now.ns - a->age_ns : 0};
 	w->others = a->last == 0 ? renewed : QD_MONO_ZERO;
-	if (a->last != 0 && a->last != c->config.node_id && renewed.ns != 0)
-		qd_cluster_granted(c, a->last, qd_mono_add(renewed, t->times->wait));
+	note_holder(t, a->last, renewed);
+	/* The last holder may never have led, and have promised before it learnt of the holder before it. */
+	if (a->tag.epoch != 0 && QD_RULE(WITNESS_LEADER))
+		note_holder(t, qd_epoch_node(a->tag.epoch), renewed);
 	heed_newer(t, a); /* a witness of an earlier version grants it all the same */
 	if (!held && a->last != 0 && a->last != c->config.node_id)
 		qd_carrier_locked(t, a->last, qd_mono_add(renewed, lock_lasts(t->times)));
