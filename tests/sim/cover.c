@@ -57,11 +57,17 @@ static void print_outcomes(const struct sim_cover *c)
 				       c->pr_out[k][o]);
 }
 
+/* Lines of the trace that come only with views: their own, and the arbiter's when they want the disk given up. */
+static bool is_of_views(enum qd_trace_code t)
+{
+	return t >= QD_TRACE_CLUSTER || t == QD_TRACE_GIVE_UP || t == QD_TRACE_KEEP_DISK;
+}
+
 static void print_traces(const struct sim_cover *c, bool with_views)
 {
 	printf("lines of the trace:\n");
 	for (enum qd_trace_code t = 0; t < QD_TRACE_COUNT; t++)
-		if (with_views || t < QD_TRACE_CLUSTER)
+		if (with_views || !is_of_views(t))
 			printf("  %-22s %12" PRIu64 "\n", qd_trace_name(t), c->traces[t]);
 }
 
@@ -191,6 +197,13 @@ static bool is_of_disk(enum qd_trace_code t)
 	}
 }
 
+/* Lines of the trace that come only with `groups`: permits, and the symptoms that src/group/unfit.c finds. */
+static bool is_of_groups(enum qd_trace_code t)
+{
+	return t == QD_TRACE_LEASE_EXTENDED || t == QD_TRACE_PERMIT_USED || t == QD_TRACE_NO_EXEC ||
+	       t == QD_TRACE_STOP_STUCK || t == QD_TRACE_DOOMED;
+}
+
 /* Lines of the trace that this world cannot reach, and why. */
 static bool unreachable(enum qd_trace_code t)
 {
@@ -287,9 +300,9 @@ uint32_t cover_missing(const struct sim_cover *c, bool with_views, bool print)
 	for (enum qd_trace_code t = 0; t < QD_TRACE_COUNT; t++) {
 		const bool of_script =
 			t == QD_TRACE_GROUP_START || t == QD_TRACE_GROUP_REPORT || t == QD_TRACE_GROUP_FAILED;
-		const bool of_groups = t == QD_TRACE_LEASE_EXTENDED || t == QD_TRACE_PERMIT_USED;
-		const bool elsewhere = with_views ? is_of_disk(t) || (c->has_groups ? of_script : of_groups)
-						  : t >= QD_TRACE_CLUSTER;
+		const bool elsewhere =
+			with_views ? is_of_disk(t) || (c->has_groups ? of_script : is_of_groups(t))
+				   : is_of_views(t);
 		n += c->traces[t] > 0 || unreachable(t) || elsewhere
 			     ? 0
 			     : missed(print, "traced", qd_trace_name(t));
