@@ -118,7 +118,7 @@ void links_check_report(struct sim *s, struct sim_machine *m, const struct qd_in
 }
 
 /* Its link has been away for a lease, and not with its switch, or that of another machine has come back first. One
- * that stood still or was started meanwhile may have told something else. */
+ * that stood still, died or was started meanwhile may have told something else. */
 bool links_were_lost(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct sim_link *link = &m->supervisor.link;
@@ -129,7 +129,7 @@ bool links_were_lost(const struct sim *s, const struct sim_machine *m, uint32_t 
 	bool is_unequal = link->is_alone;
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		const struct sim_supervisor *other = &s->machines[i].supervisor;
-		is_unequal = is_unequal || other->link.since_t != link->since_t ||
+		is_unequal = is_unequal || !s->machines[i].powered || other->link.since_t != link->since_t ||
 			     other->restarted_t + HEARSAY_S * SIM_S > link->since_t ||
 			     other->leaseless_t + HEARSAY_S * SIM_S > link->since_t ||
 			     s->machines[i].halted_until + SIM_S > link->since_t ||

@@ -69,6 +69,19 @@ static bool is_exposed(const struct sim *s, const struct sim_machine *m, uint32_
 	return false;
 }
 
+/* A service has ended, and its checks stall before they can show that. Freezing its empty scope proves nothing. */
+static bool has_ended_unseen(const struct sim *s, const struct sim_copy *copy, uint32_t group)
+{
+	for (uint32_t k = 0; k < s->c.groups.parts[group]; k++) {
+		const struct sim_scope *scope = &copy->scopes[k];
+		if (s->room.rules[group][k].suspend_by == QD_SUSPEND_FREEZE &&
+		    scope->state == QD_RESOURCE_ONLINE && scope->was_stalled &&
+		    !processes_exist(&scope->services[0]) && !processes_exist(&scope->services[1]))
+			return true;
+	}
+	return false;
+}
+
 bool suspension_is_stuck(const struct sim *s, const struct sim_machine *m, uint32_t group, bool for_all)
 {
 	for (uint32_t k = 0; m->powered && k < s->c.groups.parts[group]; k++)
@@ -206,6 +219,7 @@ void suspension_note_lapse(const struct qd_instance *instance, struct qd_mono no
 	struct sim_copy *copy = &instance->env->machine->host->supervisor.list[instance->group->line];
 	const bool rests = instance->lifecycle.wanted && instance->lifecycle.held == 0 &&
 			   qd_instance_state(instance) == QD_GROUP_IS_ONLINE &&
+			   !has_ended_unseen(s, copy, instance->group->line) &&
 			   !is_exposed(s, instance->env->machine->host, instance->group->line);
 	copy->lapsed_t = copy->lapsed_t != 0 ? copy->lapsed_t : s->t;
 	copy->is_unsuspended = copy->is_unsuspended || !rests;
