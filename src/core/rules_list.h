@@ -352,6 +352,7 @@
 	X(CHANGE_OLDER_LEADER, "G.21", "no node validates a change while an earlier release leads")          \
 	X(PATHS_SHARE, "4.9", "the quorum disk is used though its paths keep reservations apart")            \
 	X(PATHS_BEFORE_TAKE, "4.9", "a takeover is announced before the paths were compared")                \
+	X(ADOPT_LATER, "G.18", "a quorumd that began without groups renews what it inherits")                \
 	X(ADOPT_IN_TIME, "G.18",                                                                             \
 	  "a group is adopted that was removed, added and started elsewhere meanwhile")                      \
 	X(ADOPT_EPOCH, "G.18", "a group is adopted that ran by a lease of another view than the last one")   \

@@ -17,6 +17,12 @@ static void move(struct qd_group_slot *s, enum qd_adoption to)
 	s->adoption = to;
 }
 
+bool qd_adoption_begins(const struct qd_groups *g, const struct qd_event *ev)
+{
+	return ev->kind == QD_EVENT_GROUP_IS && ev->u.group_is.epoch != 0 && !g->probed &&
+	       QD_RULE(ADOPT_LATER);
+}
+
 void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev)
 {
 	const uint64_t token = ev->u.group_is.token;
