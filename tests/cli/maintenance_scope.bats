@@ -43,6 +43,7 @@ maintained() {
     ctl 3 "${words[@]}"
     [ "$(maintained)" = "$(printf '%s\n' farm@beta mail web | grep -vx "${refused%%:*}" | xargs)" ]
   done
+  ctl 3 maintenance off beta # else its runner outlives the test
 }
 
 @test "maintenance --group leaves the node's other groups supervised, and --all means every node" {
