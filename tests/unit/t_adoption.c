@@ -209,6 +209,31 @@ static void not_adopted_in_doubt(void)
 	vw_free(v);
 }
 
+/* Node 2 begins without groups, gets one, and its runner reports that. The leases that follow. */
+static uint32_t leases_after_first_group(uint32_t breaks, bool is_inherited)
+{
+	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
+	struct qd_node *n = restarted(v);
+	const struct qd_event tick = {.kind = QD_EVENT_TIMEOUT, .now = n->now};
+	groups.count = 0;
+	qd_groups_step(&groups, n, &tick, &out);
+	groups.count = 1;
+	n->cluster.continuity.breaks = breaks;
+	n->notified_start = n->rests_until = QD_MONO_ZERO;
+	report(n, WEB, QD_GROUP_IS_STOPPING, is_inherited ? n->cluster.stored.installed.epoch : 0);
+	const uint32_t at_once = count(QD_ACTION_LEASE);
+	qd_groups_step(&groups, n, &tick, &out);
+	vw_free(v);
+	return at_once + count(QD_ACTION_LEASE);
+}
+
+static void the_terms_hold_after_a_start_without_groups(void)
+{
+	UNIT_EQUAL(leases_after_first_group(1, true), 0);
+	UNIT_EQUAL(leases_after_first_group(0, true), 1);
+	UNIT_EQUAL(leases_after_first_group(1, false), 1);
+}
+
 static void leftovers_hold_up_for_w(void)
 {
 	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
@@ -310,6 +335,7 @@ static const struct unit_test TESTS[] = {
 	{"a runner hangs after eight silent waits in a row", silence_is_counted_in_waits},
 	{"a group is adopted, and gets the new lease, when all else is down", adopted_when_all_else_is_down},
 	{"a group that another node may have had is stopped by its old lease", not_adopted_in_doubt},
+	{"also by a quorumd that began without groups", the_terms_hold_after_a_start_without_groups},
 };
 
 int main(void)
