@@ -129,7 +129,9 @@ bool links_were_lost(const struct sim *s, const struct sim_machine *m, uint32_t 
 	bool is_unequal = link->is_alone;
 	for (uint32_t i = 0; i < s->o.machines; i++) {
 		const struct sim_supervisor *other = &s->machines[i].supervisor;
-		is_unequal = is_unequal || !s->machines[i].powered || other->link.since_t != link->since_t ||
+		const bool is_dead_member = !s->machines[i].powered &&
+					    qd_set_has(m->groups.lease.members, s->machines[i].node_id);
+		is_unequal = is_unequal || is_dead_member || other->link.since_t != link->since_t ||
 			     other->restarted_t + HEARSAY_S * SIM_S > link->since_t ||
 			     other->leaseless_t + HEARSAY_S * SIM_S > link->since_t ||
 			     s->machines[i].halted_until + SIM_S > link->since_t ||
