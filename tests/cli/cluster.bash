@@ -39,6 +39,7 @@ YAML
 node_start() {
   local n=$1 dir=$BATS_TEST_TMPDIR/n$1
   shift
+  : >>"$dir/log" # the caller may look before the child has opened it
   build/quorumd --config "$dir/conf.yaml" "$@" >>"$dir/log" 2>&1 3>&- &
   eval "NODE_PID_$n=$!"
 }
