@@ -95,6 +95,9 @@ void qd_node_runs(struct qd_node *n, bool runs);
 void qd_node_has_symptoms(struct qd_node *n, uint32_t flags, bool is_stranded);
 /* As leader, this node starts something before `free_at` that a node outside the view may have run. */
 void qd_node_takes_over(struct qd_node *n);
+/* A node that began without groups has some now. As after a start, it gives no lease and starts nothing until the work
+ * of an earlier start is stopped or adopted. No effect once something runs here. */
+void qd_node_may_inherit(struct qd_node *n);
 /* All work of an earlier start continues under the lease of this one. The next step sends that lease to the runner. */
 void qd_node_adopt(struct qd_node *n);
 /* Work of an earlier start still has a lease, so the join wait ends as soon as the members of the last view are

@@ -17,10 +17,12 @@ static void move(struct qd_group_slot *s, enum qd_adoption to)
 	s->adoption = to;
 }
 
-bool qd_adoption_begins(const struct qd_groups *g, const struct qd_event *ev)
+bool qd_adoption_is_ahead(const struct qd_groups *g)
 {
-	return ev->kind == QD_EVENT_GROUP_IS && ev->u.group_is.epoch != 0 && !g->probed &&
-	       QD_RULE(ADOPT_LATER);
+	for (uint32_t i = 0; i < g->count && !g->probed; i++)
+		if (!qd_group_is_reported(&g->slots[i]))
+			return QD_RULE(ADOPT_LATER);
+	return false;
 }
 
 void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev)

@@ -96,8 +96,8 @@ bool qd_group_member_runs(const struct qd_groups *g); /* any of them */
 bool qd_group_member_in_maintenance(const struct qd_groups *g, const struct qd_group_slot *s);
 
 /* --- adoption.c: what an earlier quorumd has started here */
-/* The runner offers a group. A quorumd that began without groups has had nothing to adopt until then. */
-bool qd_adoption_begins(const struct qd_groups *g, const struct qd_event *ev);
+/* The runner has its first groups, and has yet to say what it has inherited of them. */
+bool qd_adoption_is_ahead(const struct qd_groups *g);
 /* The runner has reported the group's state, and perhaps that it has adopted the group. */
 void qd_adoption_offered(struct qd_groups *g, struct qd_group_slot *s, const struct qd_event *ev);
 /* At the beginning of each step. */

@@ -192,8 +192,10 @@ void qd_groups_step(struct qd_groups *g, struct qd_node *n, const struct qd_even
 			qd_node_has_groups(n);
 		return;
 	}
-	if (qd_adoption_begins(g, ev))
-		n->adopting = g->lease.adopting = true;
+	if (!n->adopting && qd_adoption_is_ahead(g)) {
+		qd_node_may_inherit(n);
+		qd_node_lease_get(n, &g->lease);
+	}
 	/* The report of a stop is handled before the deadline of that stop. */
 	if (ev->kind == QD_EVENT_GROUP_IS)
 		qd_groups_report(&t, ev);

@@ -209,29 +209,70 @@ static void not_adopted_in_doubt(void)
 	vw_free(v);
 }
 
-/* Node 2 begins without groups, gets one, and its runner reports that. The leases that follow. */
-static uint32_t leases_after_first_group(uint32_t breaks, bool is_inherited)
+/* Of the last step, and of the next one. */
+static uint32_t leases_by_next_step(struct qd_node *n)
 {
-	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
-	struct qd_node *n = restarted(v);
-	const struct qd_event tick = {.kind = QD_EVENT_TIMEOUT, .now = n->now};
-	groups.count = 0;
-	qd_groups_step(&groups, n, &tick, &out);
-	groups.count = 1;
-	n->cluster.continuity.breaks = breaks;
-	n->notified_start = n->rests_until = QD_MONO_ZERO;
-	report(n, WEB, QD_GROUP_IS_STOPPING, is_inherited ? n->cluster.stored.installed.epoch : 0);
 	const uint32_t at_once = count(QD_ACTION_LEASE);
-	qd_groups_step(&groups, n, &tick, &out);
-	vw_free(v);
+	qd_groups_step(&groups, n, &(struct qd_event){.kind = QD_EVENT_TIMEOUT, .now = n->now}, &out);
 	return at_once + count(QD_ACTION_LEASE);
+}
+
+/* Node 2 begins without groups, and then gets two. */
+static struct qd_node *given_first_groups(struct vw *v, uint32_t breaks)
+{
+	struct qd_node *n = restarted(v);
+	out.count = groups.count = 0;
+	UNIT_EQUAL(leases_by_next_step(n), 1);
+	out.count = 0;
+	groups.count = 2;
+	n->cluster.continuity.breaks = breaks;
+	return n;
 }
 
 static void the_terms_hold_after_a_start_without_groups(void)
 {
-	UNIT_EQUAL(leases_after_first_group(1, true), 0);
-	UNIT_EQUAL(leases_after_first_group(0, true), 1);
-	UNIT_EQUAL(leases_after_first_group(1, false), 1);
+	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
+	struct qd_node *n = given_first_groups(v, 1);
+	const uint64_t epoch = n->cluster.stored.installed.epoch;
+	unit_case("a renewal before the first report would reach what the runner has inherited");
+	n->notified_start = n->rests_until = QD_MONO_ZERO;
+	UNIT_EQUAL(leases_by_next_step(n), 0);
+	unit_case("after a break, nothing starts beside the inherited stop");
+	report(n, OTHER, QD_GROUP_IS_OFFLINE, 0);
+	report(n, WEB, QD_GROUP_IS_STOPPING, epoch);
+	UNIT_EQUAL(leases_by_next_step(n), 0);
+	UNIT_OK(!groups.lease.held);
+	const struct qd_event stopped = {
+		.kind = QD_EVENT_GROUP_IS,
+		.now = n->now,
+		.u.group_is = {.group = WEB, .is = QD_GROUP_IS_OFFLINE, .turn = groups.slots[0].turn},
+	};
+	qd_groups_step(&groups, n, &stopped, &out);
+	UNIT_EQUAL(leases_by_next_step(n), 1);
+	UNIT_OK(groups.lease.held);
+	unit_case("without a break, the lease replaces the inherited one at once");
+	n = given_first_groups(v, 0);
+	report(n, OTHER, QD_GROUP_IS_OFFLINE, 0);
+	report(n, WEB, QD_GROUP_IS_STOPPING, epoch);
+	UNIT_EQUAL(leases_by_next_step(n), 1);
+	UNIT_OK(groups.lease.held);
+	vw_free(v);
+}
+
+static void without_groups_for_w_it_adopts_nothing(void)
+{
+	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
+	for (int is_late = 0; is_late < 2; is_late++) {
+		struct qd_node *n = given_first_groups(v, 0);
+		groups.count = 0;
+		groups.old_lease_end = qd_mono_add(n->now, qd_span_ms(is_late ? 0 : 1));
+		UNIT_EQUAL(leases_by_next_step(n), 0);
+		groups.count = 2;
+		report(n, WEB, QD_GROUP_IS_ONLINE, n->cluster.stored.installed.epoch);
+		UNIT_EQUAL(groups.slots[0].mine, !is_late);
+		UNIT_EQUAL(count(QD_ACTION_HALT), is_late);
+	}
+	vw_free(v);
 }
 
 static void leftovers_hold_up_for_w(void)
@@ -336,6 +377,7 @@ static const struct unit_test TESTS[] = {
 	{"a group is adopted, and gets the new lease, when all else is down", adopted_when_all_else_is_down},
 	{"a group that another node may have had is stopped by its old lease", not_adopted_in_doubt},
 	{"also by a quorumd that began without groups", the_terms_hold_after_a_start_without_groups},
+	{"a quorumd that had no groups for W adopts nothing", without_groups_for_w_it_adopts_nothing},
 };
 
 int main(void)

@@ -241,6 +241,17 @@ struct qd_mono qd_node_restart_at(const struct qd_node *n, struct qd_mono asked)
 	return installs || readmits || adopts ? qd_mono_add(asked, n->config.times.poll) : asked;
 }
 
+void qd_node_may_inherit(struct qd_node *n)
+{
+	if (!qd_group_is_stopped(&n->group) || n->arbiter.state == QD_ARB_RESET)
+		return;
+	n->adopting = true;
+	n->group.state = QD_GROUP_STOPPING;
+	n->group.stopped_by = QD_NEVER;
+	n->notified_start = QD_MONO_ZERO; /* the runner replaces its lease by the one that it inherits */
+	n->rests_until = QD_MONO_ZERO;
+}
+
 void qd_node_adopt(struct qd_node *n)
 {
 	if (n->group.state == QD_GROUP_UNKNOWN)
