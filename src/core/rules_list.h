@@ -369,6 +369,7 @@
 	X(ADOPT_ENDS, "G.18", "a slow or stuck leftover keeps its node from starting any group")             \
 	X(ADOPT_LAST, "G.18", "groups are adopted while other leftovers still have to stop")                 \
 	X(ADOPT_UNSETTLED, "G.18", "a start or stop that the runner's death interrupted counts as stopped")  \
+	X(ADOPT_SUSPENDED, "G.18", "a hand-over interrupts the suspension of a group that is being stopped") \
 	X(ADOPT_AS_STARTED, "G.18", "a group that is being changed is adopted by its new definition")        \
 	X(ADOPT_EACH, "G.18", "the slow stop of a changed group costs the others their lease")               \
 	X(GROUP_APART, "G.9", "a group starts where an `apart` group still runs")                            \

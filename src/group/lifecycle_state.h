@@ -23,7 +23,8 @@ struct qd_lifecycle_state {
 };
 
 void qd_lifecycle_save(const struct qd_lifecycle *l, struct qd_lifecycle_state *out);
-/* False: the group is half suspended, so the next runner would kill it. That state ends by itself. */
+/* False: the group is half suspended, so the next runner would kill it, and leave its addresses up until the end of its
+ * stop. That state ends by itself. */
 bool qd_lifecycle_is_settled(const struct qd_lifecycle *l);
 /* Used instead of qd_lifecycle_init(). Online resources stay online, and are checked at once. Those that were starting
  * or stopping are stopped, because their agents' results are lost, and are restarted if the group is wanted. */

@@ -64,6 +64,24 @@ static void begin_suspending(void)
 	take();
 }
 
+static void a_suspension_ends_before_the_hand_over(void)
+{
+	begin_suspending();
+	qd_lifecycle_stop(&w.lifecycle, w.now);
+	for (uint32_t i = 0; i < RESOURCES; i++) {
+		UNIT_OK(!qd_lifecycle_is_settled(&w.lifecycle));
+		qd_lifecycle_done(&w.lifecycle, i, QD_DID_GOOD, (struct qd_fault){0}, w.now);
+	}
+	UNIT_OK(qd_lifecycle_is_settled(&w.lifecycle) && qd_lifecycle_is_harmless(&w.lifecycle));
+	UNIT_EQUAL(qd_lifecycle_group_state(&w.lifecycle), QD_GROUP_IS_STOPPING);
+	unit_case("that of an eviction is not waited for");
+	begin_online();
+	w.lifecycle.rules[SERVICE].suspend_by = QD_SUSPEND_FREEZE;
+	qd_lifecycle_evict(&w.lifecycle, w.now);
+	UNIT_EQUAL(w.lifecycle.resources[SERVICE].busy, QD_DO_SUSPEND);
+	UNIT_OK(qd_lifecycle_is_settled(&w.lifecycle));
+}
+
 static void maintenance_holds_up_no_hand_over(void)
 {
 	begin_online();
@@ -373,6 +391,7 @@ static const struct unit_test TESTS[] = {
 	{"a check whose limit has passed in maintenance is repeated",
 	 a_limit_that_passed_in_maintenance_is_no_failure},
 	{"what is suspended stays so", suspended_stays},
+	{"a stopping group is handed over once it is suspended", a_suspension_ends_before_the_hand_over},
 	{"a runner hangs after eight silent waits in a row", silence_is_counted_in_waits},
 	{"a group is adopted, and gets the new lease, when all else is down", adopted_when_all_else_is_down},
 	{"a group that another node may have had is stopped by its old lease", not_adopted_in_doubt},

@@ -25,12 +25,23 @@ void qd_lifecycle_save(const struct qd_lifecycle *l, struct qd_lifecycle_state *
 	}
 }
 
+/* An eviction does not count: its freeze may hang on a lost disk, while the other groups still have a lease to lose. */
+static bool finishes_suspension(const struct qd_lifecycle *l)
+{
+	for (uint32_t i = 0; i < l->count && !l->evicted && !l->hurried; i++)
+		if (l->resources[i].busy == QD_DO_SUSPEND &&
+		    l->resources[i].suspension == QD_SUSPENSION_PARTIAL && !is_fenced(l, i))
+			return QD_RULE(ADOPT_SUSPENDED);
+	return false;
+}
+
 bool qd_lifecycle_is_settled(const struct qd_lifecycle *l)
 {
 	struct qd_lifecycle_state state;
 	qd_lifecycle_save(l, &state);
-	return qd_lifecycle_in_maintenance(l) || !state.wanted ||
-	       state.held == state.proved; /* nothing changes in maintenance */
+	if (qd_lifecycle_in_maintenance(l))
+		return true; /* nothing changes there */
+	return state.wanted ? state.held == state.proved : !finishes_suspension(l);
 }
 
 static struct qd_resource resource_of(const struct qd_lifecycle_state *state, uint32_t i, struct qd_mono now)
