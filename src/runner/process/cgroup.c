@@ -18,6 +18,7 @@
 enum {
 	FILE_BYTES = 4096,  /* of a line of mountinfo, and of /proc/N/cgroup */
 	EVENTS_BYTES = 256, /* of cgroup.events: two short lines */
+	LEAF_LINKS = 2,	    /* of a folder without folders */
 };
 
 /* The beginning of a small file, with a NUL. */
@@ -100,14 +101,17 @@ static void find_earlier(struct qd_cgroups *c, const char *name)
 	(void)snprintf(mount, sizeof mount, "%.*s", (int)c->mount_bytes, c->folder);
 	/* FTS_NOSTAT trusts the link count, and misses a folder when another is made meanwhile. */
 	FTS *tree = fts_open((char *[]){mount, NULL}, FTS_PHYSICAL | FTS_NOCHDIR | FTS_XDEV, NULL);
-	for (const FTSENT *e = tree != NULL ? fts_read(tree) : NULL; e != NULL; e = fts_read(tree)) {
-		struct stat st;
-		if (e->fts_info == FTS_D && strcmp(e->fts_name, name) == 0 &&
-		    e->fts_pathlen < sizeof c->folder && stat(e->fts_path, &st) == 0 &&
-		    st.st_uid == geteuid() && is_populated(e->fts_path)) {
+	for (FTSENT *e = tree != NULL ? fts_read(tree) : NULL; e != NULL; e = fts_read(tree)) {
+		if (e->fts_info != FTS_D || e->fts_level == FTS_ROOTLEVEL)
+			continue;
+		if (strcmp(e->fts_name, name) == 0 && e->fts_pathlen < sizeof c->folder &&
+		    e->fts_statp->st_uid == geteuid() && is_populated(e->fts_path)) {
 			memcpy(c->folder, e->fts_path, e->fts_pathlen + 1u);
 			break;
 		}
+		/* This runs at real-time priority, and each cgroup has dozens of files. */
+		if (e->fts_statp->st_nlink == LEAF_LINKS || !is_populated(e->fts_path))
+			(void)fts_set(tree, e, FTS_SKIP); /* fails only for an unknown instruction */
 	}
 	if (tree != NULL)
 		(void)fts_close(tree); /* read-only: nothing can be lost */
