@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """Nodes that are half dead; and the status's forecast, proved by deaths."""
 
+import contextlib
 import json
 import os
 import random
 import shutil
+import subprocess
+import sys
 
 from cases import need
 from group_cases import FRESH_MS, GroupCase, Groups
@@ -143,19 +146,32 @@ ALL.append(GroupCase('a node makes its socket and its run_dir again',
 
 # ------------------------------------------------ no memory
 
+STALL = '''import os, select, sys, time
+file = os.open(sys.argv[1], os.O_WRONLY)
+print(flush=True)
+while not select.select([0], [], [], 0.02)[0]:
+    os.pwrite(file, b'some avg10=99.00 avg60=99.00 avg300=99.00 total=%020d' % (time.monotonic() * 1e6), 0)
+'''
+
+
 class Memories(Groups):
     """Each node has its own files for what the kernel says of its memory; `vm-test/run sick` fills real memory."""
 
     def mounting(self, node):
         with open(node.folder + '/meminfo', 'w', encoding='utf-8') as file:
             file.write('MemTotal: 1000000 kB\nMemAvailable: 1000 kB\nSwapFree: 0 kB\n')
-        self.stall(node)
+        with open(node.folder + '/pressure', 'w', encoding='utf-8') as file:
+            file.write('some avg10=0.00 avg60=0.00 avg300=0.00 total=0\n')
         return [*binding(node.folder + '/meminfo', '/proc/meminfo'), *binding(node.folder + '/pressure', '/proc/pressure/memory')]
 
-    def stall(self, node):
-        """Some process has waited for memory until now."""
-        with open(os.open(node.folder + '/pressure', os.O_WRONLY | os.O_CREAT, 0o644), 'w', encoding='utf-8') as file:
-            file.write('some avg10=99.00 avg60=99.00 avg300=99.00 total=%020d\n' % (self.now() * 1000))
+
+@contextlib.contextmanager
+def stalled(node):
+    """Some process waits for memory. Like the kernel's, the count goes on however busy the machine is."""
+    with subprocess.Popen(['chrt', '--rr', '1', sys.executable, '-Sc', STALL, node.folder + '/pressure'],
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as counter:
+        need(counter.stdout.readline(), 'the counter of stalls has not started')
+        yield
 
 
 class MemoryCase(GroupCase):
@@ -168,22 +184,20 @@ def no_memory(rig, _):
     alpha, beta = rig.nodes[1], rig.nodes[2]
     wait_for(lambda: living(rig) == {'home': 'alpha'}, rig.limit(), 'the group')
     wait_for(lambda: beta.api('GET', '/v1/groups')['groups'][0]['failover'], rig.limit(), 'a node to go to')
-    short, since = [alpha, beta], rig.now()
+    since = rig.now()
     need(alpha.status()['view']['leader']['id'] == 1, 'alpha does not lead')
-
-    def meanwhile(look):
-        for node in short:
-            rig.stall(node)
-        return look()
-    wait_for(lambda: meanwhile(lambda: [node['unfit'] for node in alpha.status()['nodes']] == ['no-exec', 'no-exec', None]),
-             rig.limit(), 'both to be unfit')
-    quiet(rig, rig.now(), 2 * rig.times.takeover, lambda: meanwhile(lambda: living(rig) == {'home': 'alpha'}))
-    need(not alpha.views(since), 'alpha has risked its group for a new view')
-    said = alpha.ctl('why', 'home')[1]
-    need('node alpha has run out of memory' in said, said)
-    short.pop()
-    wait_for(lambda: meanwhile(lambda: living(rig) == {'home': 'beta'}), rig.limit(), 'the group to move')
-    wait_for(lambda: meanwhile(lambda: 'has run out of memory' in beta.ctl('history')[1]), rig.limit(), 'the reason')
+    with contextlib.ExitStack() as on_beta:
+        on_beta.enter_context(stalled(beta))
+        with stalled(alpha):
+            wait_for(lambda: [node['unfit'] for node in alpha.status()['nodes']] == ['no-exec', 'no-exec', None],
+                     rig.limit(), 'both to be unfit')
+            quiet(rig, rig.now(), 2 * rig.times.takeover, lambda: living(rig) == {'home': 'alpha'})
+            need(not alpha.views(since), 'alpha has risked its group for a new view')
+            said = alpha.ctl('why', 'home')[1]
+            need('node alpha has run out of memory' in said, said)
+            on_beta.close()
+            wait_for(lambda: living(rig) == {'home': 'beta'}, rig.limit(), 'the group to move')
+            wait_for(lambda: 'has run out of memory' in beta.ctl('history')[1], rig.limit(), 'the reason')
     wait_for(lambda: not alpha.status()['nodes'][0]['unfit'], rig.limit(), 'alpha to be fit again')
 
 
