@@ -277,6 +277,34 @@ static void the_terms_hold_after_a_start_without_groups(void)
 	vw_free(v);
 }
 
+static void first_groups_hold_up_for_w(void)
+{
+	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
+	struct qd_node *n = given_first_groups(v, 0);
+	report(n, WEB, QD_GROUP_IS_OFFLINE, 0);
+	report(n, OTHER, QD_GROUP_IS_STOPPING, 0);
+	UNIT_EQUAL(leases_by_next_step(n), 0);
+	UNIT_OK(!groups.lease.held);
+	groups.old_lease_end = n->now;
+	UNIT_EQUAL(leases_by_next_step(n), 0);
+	UNIT_EQUAL(leases_by_next_step(n), 1);
+	UNIT_OK(groups.lease.held);
+	vw_free(v);
+}
+
+static void a_node_that_works_inherits_nothing(void)
+{
+	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
+	struct qd_node *n = restarted(v);
+	report(n, WEB, QD_GROUP_IS_ONLINE, n->cluster.stored.installed.epoch);
+	report(n, OTHER, QD_GROUP_IS_OFFLINE, 0);
+	UNIT_EQUAL(leases_by_next_step(n), 1);
+	qd_node_may_inherit(n);
+	UNIT_OK(!n->adopting);
+	UNIT_EQUAL(n->group.state, QD_GROUP_ONLINE);
+	vw_free(v);
+}
+
 static void without_groups_for_w_it_adopts_nothing(void)
 {
 	struct vw *v = vw_settled(3, QD_MODEL_NODE_MAJORITY, true);
@@ -397,6 +425,8 @@ static const struct unit_test TESTS[] = {
 	{"a group that another node may have had is stopped by its old lease", not_adopted_in_doubt},
 	{"also by a quorumd that began without groups", the_terms_hold_after_a_start_without_groups},
 	{"a quorumd that had no groups for W adopts nothing", without_groups_for_w_it_adopts_nothing},
+	{"the probes of its first groups hold the lease up until W", first_groups_hold_up_for_w},
+	{"a node on which something runs inherits nothing more", a_node_that_works_inherits_nothing},
 };
 
 int main(void)
