@@ -1350,7 +1350,8 @@ components:
               name: {type: string}
               self: {type: boolean}
               owner: {type: boolean}
-              version: {type: [string, "null"], description: "Of the quorumd that runs there; null if it is not heard, or older than 0.4.0."}
+              version: {type: [string, "null"], description: "Of the quorumd that runs there; null if it is not heard, has not told it yet, or is older than 0.4.0."}
+              before_0_4: {type: boolean, description: Its quorumd is known to be older than 0.4.0.}
               state: {type: string, description: "up, joining, down, leaving, left, held or stuck"}
               member: {type: boolean}
               rejoining: {type: boolean, description: "Its quorumd has restarted, and the view still has the one before."}

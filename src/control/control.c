@@ -71,6 +71,14 @@ static void show_rejoining(const struct qd_cluster *c, struct qd_cluster_status 
 			v->news_flags[id - 1] |= QD_CONTROL_REJOINING;
 }
 
+/* The features of a new session are not known until it is heard. */
+static void show_releases(const struct qd_links *links, struct qd_cluster_status *v)
+{
+	const uint64_t older = qd_links_lacking(links, QD_FEATURE_SYMPTOMS) & links->heard;
+	for (uint32_t id = qd_set_first(older); id != 0; id = qd_set_next(older, id))
+		v->news_flags[id - 1] |= QD_CONTROL_BEFORE_0_4;
+}
+
 void qd_control_snapshot_update(const struct qd_node *node, struct qd_mono now, struct qd_control_snapshot *s)
 {
 	s->now = now;
@@ -85,6 +93,7 @@ void qd_control_snapshot_update(const struct qd_node *node, struct qd_mono now, 
 	qd_cluster_status_get(node, &s->views);
 	discount_silent_witness(&s->views, node->config.node_id);
 	show_rejoining(&node->cluster, &s->views);
+	show_releases(&node->links, &s->views);
 	note_proof(&s->proofs, now, s->views.lease_start);
 	show_links(&node->links, s);
 }

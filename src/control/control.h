@@ -120,6 +120,7 @@ struct qd_control_link {
 
 /* In `views.news_flags` of a snapshot, beside the node's news. */
 enum qd_control_node_flag {
+	QD_CONTROL_BEFORE_0_4 = 1 << 27,    /* by the features that its heartbeats name */
 	QD_CONTROL_REJOINING = 1 << 28,	    /* the view has an earlier incarnation of it */
 	QD_CONTROL_NO_TIEBREAKER = 1 << 29, /* by its report, the disk or witness does not answer it */
 	QD_CONTROL_LOSSY_LINKS = 1 << 30,   /* between it and this node */

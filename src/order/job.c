@@ -15,7 +15,7 @@ enum {
 	PATIENCE_MS =
 		20000, /* for all retries; a changed resource waits for the lease of a node that has left */
 	HANDOVER_TRIES = 50,
-	VERSIONS_TRIES = 10,
+	SURVEY_TRIES = 150,    /* half a minute */
 	LEADERLESS_TRIES = 10, /* a second, as between two memberships */
 	MAINTENANCE_TRIES =
 		150, /* half a minute until the node has the configuration and supervises its groups */
@@ -272,16 +272,6 @@ static void take_handover(struct qd_job *j, json_t *document)
 }
 
 /* ------------------------------------------------ maintenance */
-
-/* There is a leader, and it has not heard yet what runs where. */
-static bool is_early(const json_t *document)
-{
-	const json_t *groups = json_object_get(document, "groups");
-	for (size_t i = 0; i < json_array_size(groups); i++)
-		if (json_is_null(json_object_get(json_array_get(groups, i), "left_alone")))
-			return json_is_string(json_object_get(document, "leader"));
-	return false;
-}
 
 /* The order is about that group: it names none, or this one or its farm. */
 static bool concerns(const struct qd_job *j, const json_t *group)
@@ -579,22 +569,18 @@ static void take_config(struct qd_job *j, json_t *document)
 		proceed(j);
 }
 
-/* A member tells its version moments after it has started. */
+/* The quorum-api of an earlier release leaves the key out. */
 static void take_versions(struct qd_job *j, json_t *status)
 {
 	const json_t *nodes = json_object_get(status, "nodes");
-	bool all_tell = true;
+	j->rollout = QD_ROLLOUT_POSSIBLE;
 	for (size_t i = 0; i < json_array_size(nodes); i++) {
 		const json_t *node = json_array_get(nodes, i);
-		all_tell = all_tell && (json_is_string(json_object_get(node, "version")) ||
-					!json_is_true(json_object_get(node, "member")));
+		if (json_is_true(json_object_get(node, "member")) &&
+		    !json_is_false(json_object_get(node, "before_0_4")))
+			j->rollout = QD_ROLLOUT_IMPOSSIBLE;
 	}
-	if (!all_tell && ++j->waits < VERSIONS_TRIES) {
-		j->delay_ms = AGAIN_MS;
-		return;
-	}
-	j->rollout = all_tell ? QD_ROLLOUT_POSSIBLE : QD_ROLLOUT_IMPOSSIBLE;
-	if (!all_tell)
+	if (j->rollout == QD_ROLLOUT_IMPOSSIBLE)
 		(void)json_array_append_new(j->lines,
 					    json_string("the instances of a farm restart together, because a "
 							"member runs a release before 0.4.0")); /* seen */
@@ -666,13 +652,43 @@ static void steer(struct qd_job *j, const json_t *named)
 
 /* ------------------------------------------------ the whole */
 
+/* What the order does depends on whether that group runs. */
+static bool goes_by(const struct qd_job *j, const json_t *group)
+{
+	const char *farm = qd_shown_farm(group);
+	if (j->verb == QD_VERB_GROUP_RESTART)
+		return farm != NULL && strcmp(farm, j->name) == 0;
+	return is_maintenance(j) || (farm != NULL && j->rollout == QD_ROLLOUT_POSSIBLE);
+}
+
+/* The first group that the order has to wait for; NULL: there is none. */
+static const char *unreported(const struct qd_job *j, const json_t *groups)
+{
+	for (size_t i = 0; i < json_array_size(groups); i++) {
+		const json_t *g = json_array_get(groups, i);
+		if (qd_shown_is_unreported(g) && goes_by(j, g))
+			return qd_text_at(g, "name");
+	}
+	return NULL;
+}
+
+static void await_report(struct qd_job *j, const char *group, bool has_leader)
+{
+	j->delay_ms = has_leader ? QD_WATCH_AGAIN_MS : AGAIN_MS;
+	if (!has_leader && ++j->leaderless > LEADERLESS_TRIES)
+		get(j, QD_JOB_NO_LEADER, "/v1/status");
+	else if (++j->waits >= SURVEY_TRIES)
+		fail(j, QD_RESULT_FAILED, QD_UNREPORTED_FORMAT, group);
+}
+
 static void take_survey(struct qd_job *j, json_t *document)
 {
-	if (is_maintenance(j) && is_early(document)) {
-		j->delay_ms = QD_WATCH_AGAIN_MS;
-		if (++j->waits >= MAINTENANCE_TRIES)
-			fail(j, QD_RESULT_FAILED,
-			     "not every node has reported its groups yet: see quorumctl why");
+	const char *group = unreported(j, json_object_get(document, "groups"));
+	const bool has_leader = json_is_string(json_object_get(document, "leader"));
+	/* The end of a maintenance that does not exist needs no quorum. */
+	const bool needs_leader = j->verb != QD_VERB_MAINTENANCE_OFF && !has(j, "dry_run");
+	if (group != NULL && (has_leader || needs_leader)) {
+		await_report(j, group, has_leader);
 		return;
 	}
 	json_decref(j->groups);

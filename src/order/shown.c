@@ -92,3 +92,8 @@ bool qd_shown_is_changing(const json_t *shown)
 	const char *state = qd_text_at(shown, "state");
 	return strcmp(state, "online pending") == 0 || strcmp(state, "offline pending") == 0;
 }
+
+bool qd_shown_is_unreported(const json_t *group)
+{
+	return json_is_null(json_object_get(group, "left_alone"));
+}

@@ -12,6 +12,7 @@
 	"%s is a farm: it runs on each of its possible owners, and cannot be moved. To take a node "         \
 	"out: "                                                                                              \
 	"\"quorumctl node pause NODE --drain\""
+#define QD_UNREPORTED_FORMAT "not every node has reported its groups yet: see \"quorumctl why %s\""
 
 /* The one of that name in a list of things that have names, borrowed; NULL. */
 const json_t *qd_shown_find(const json_t *list, const char *name);
@@ -42,5 +43,8 @@ void qd_guess_refuse(const struct qd_guess *g, const char *what, char why[QD_VER
 
 /* The state of this group or resource says that it starts or stops. */
 bool qd_shown_is_changing(const json_t *shown);
+
+/* Until a new leader has heard of a group, it is shown without a node, like one that does not run. */
+bool qd_shown_is_unreported(const json_t *group);
 
 #endif

@@ -26,6 +26,7 @@ END
 }
 
 teardown() {
+  [ -z "${PROXY_PID-}" ] || kill "$PROXY_PID"
   cluster_stop
 }
 
@@ -75,6 +76,16 @@ maintained() {
   run -66 ctl 3 maintenance on beta --group wbe
   run -64 ctl 3 maintenance on beta --all
   run -64 ctl 3 maintenance off --all --is-off
+}
+
+@test "maintenance on --all leaves out no node that has yet to report to a new leader" {
+  python3 tests/cli/new_leader.py "$T/proxy" "$T/n3/run/api.sock" alpha 3 >"$T/proxy.log" 3>&- &
+  PROXY_PID=$!
+  tgt_wait 30 test -s "$T/proxy.log"
+  ctl 3 maintenance on --all --socket "$T/proxy"
+  found=$(maintained)
+  ctl 3 maintenance off --all
+  [ "$found" = 'db farm@alpha farm@beta mail web' ]
 }
 
 has_status_line() {

@@ -74,6 +74,9 @@ def check_versions(rig, restarted):
                  rig.limit(), 'the versions %s on %s' % (wanted, asked.name))
         shown = [line.split()[3] for line in does(asked, 'node', 'list').splitlines()]
         need(shown == [version or 'unknown' for version in wanted], '%s shows the versions %s' % (asked.name, shown))
+        older = [n.get('before_0_4', True) for n in asked.api('GET', '/v1/status')['nodes']]
+        need(older == [n not in restarted for n in rig.nodes.values()] if asked in restarted else older[asked.number - 1],
+             '%s has before_0_4 as %s' % (asked.name, older))
 
 
 def has_microhttpd_1():

@@ -86,15 +86,23 @@ const json_t *qd_groups_need_node(const struct qd_groups_ask *a, const json_t *n
 	return qd_groups_need(a, nodes, "node", text);
 }
 
+int qd_groups_need_named(const struct qd_groups_ask *a, const json_t *groups, const char *name,
+			 json_t **named)
+{
+	*named = qd_shown_named(groups, name);
+	if (json_array_size(*named) > 0)
+		return 0;
+	(void)qd_groups_need(a, groups, "group", name);
+	return qd_ctl_exit_status(QD_ERR_NOT_FOUND);
+}
+
 int qd_groups_get_named(const struct qd_groups_ask *a, const char *name, json_t **named)
 {
 	json_t *all = NULL;
 	int status = qd_groups_get(a, &all);
-	*named = qd_shown_named(json_object_get(all, "groups"), name);
-	if (status == 0 && json_array_size(*named) == 0) {
-		(void)qd_groups_need(a, json_object_get(all, "groups"), "group", name);
-		status = qd_ctl_exit_status(QD_ERR_NOT_FOUND);
-	}
+	*named = NULL;
+	if (status == 0)
+		status = qd_groups_need_named(a, json_object_get(all, "groups"), name, named);
 	json_decref(all);
 	return status;
 }

@@ -45,6 +45,9 @@ const json_t *qd_groups_need_node(const struct qd_groups_ask *a, const json_t *n
 
 /* A group, or the instances of a farm, as a list: the caller calls json_decref(). The exit status, after a message. */
 int qd_groups_get_named(const struct qd_groups_ask *a, const char *name, json_t **named);
+/* The same from a list that the caller has. */
+int qd_groups_need_named(const struct qd_groups_ask *a, const json_t *groups, const char *name,
+			 json_t **named);
 
 /* Whether a list of qd_shown_named() is of a farm, and not of one group or instance. */
 bool qd_groups_is_farm(const json_t *named, const char *name);

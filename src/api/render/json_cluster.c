@@ -109,6 +109,13 @@ static json_t *link_of(const struct qd_control_snapshot *s, const struct qd_cont
 			 qd_json_integer(l->rtt_worst_ns / NS_A_US), "metric", qd_json_integer(n->metric));
 }
 
+/* Between the installation of a package and the restart, this node's quorumd is older than its quorum-api. */
+static bool is_before_0_4(const struct qd_control_snapshot *s, uint32_t id)
+{
+	return id == s->node_id ? strverscmp(s->version, "0.4") < 0
+				: (s->views.news_flags[id - 1] & QD_CONTROL_BEFORE_0_4) != 0;
+}
+
 json_t *qd_json_node_details(const struct qd_control_snapshot *s, uint32_t id)
 {
 	const struct qd_cluster_status *v = &s->views;
@@ -119,14 +126,16 @@ json_t *qd_json_node_details(const struct qd_control_snapshot *s, uint32_t id)
 			qd_json_append(links, link_of(s, &s->links[i]));
 	}
 	return json_pack(
-		"{s:s,s:b,s:b,s:o,s:o,s:o,s:o,s:b,s:s,s:o,s:o,s:s?,s:b}", "state", qd_why_node_state(s, id),
-		"member", qd_set_has(v->members, id), "paused", qd_set_has(votes->paused, id), "weight",
-		qd_json_integer(votes->weight[id - 1]), "vote", qd_json_integer(qd_votes_of(votes, id)),
-		"incarnation", qd_json_integer(v->incarnation[id - 1]), "configuration",
-		qd_json_tag(v->tags[id - 1]), "has_vote", (v->news_flags[id - 1] & QD_NEWS_NO_VOTE) == 0,
-		"store", qd_why_store_name(qd_why_store_health(s, id)), "replayed",
+		"{s:s,s:b,s:b,s:o,s:o,s:o,s:o,s:b,s:s,s:o,s:o,s:s?,s:b,s:b}", "state",
+		qd_why_node_state(s, id), "member", qd_set_has(v->members, id), "paused",
+		qd_set_has(votes->paused, id), "weight", qd_json_integer(votes->weight[id - 1]), "vote",
+		qd_json_integer(qd_votes_of(votes, id)), "incarnation",
+		qd_json_integer(v->incarnation[id - 1]), "configuration", qd_json_tag(v->tags[id - 1]),
+		"has_vote", (v->news_flags[id - 1] & QD_NEWS_NO_VOTE) == 0, "store",
+		qd_why_store_name(qd_why_store_health(s, id)), "replayed",
 		qd_json_integer(s->replayed[id - 1]), "links", links, "unfit", qd_why_unfit_code(s, id),
-		"rejoining", (v->news_flags[id - 1] & QD_CONTROL_REJOINING) != 0);
+		"rejoining", (v->news_flags[id - 1] & QD_CONTROL_REJOINING) != 0, "before_0_4",
+		is_before_0_4(s, id));
 }
 
 /* ------------------------------------------------ warnings */

@@ -6,6 +6,10 @@
 #include "tools/quorumctl/groups.h"
 #include "tools/quorumctl/order.h"
 
+#include <poll.h>
+
+enum { REPORT_TRIES = 150, LEADERLESS_TRIES = 5 }; /* half a minute, and a second */
+
 static struct qd_edit edit = {.quiet = true};
 
 /* At most one of `node` and `all`. Without any of the three, the node that is asked. */
@@ -54,6 +58,57 @@ static int order_their_nodes(enum qd_verb verb, const json_t *groups, const stru
 	return QD_CTL_DEGRADED;
 }
 
+/* NULL: it is known where every group runs. */
+static const char *unreported(const json_t *groups)
+{
+	for (size_t i = 0; i < json_array_size(groups); i++)
+		if (qd_shown_is_unreported(json_array_get(groups, i)))
+			return qd_text_at(json_array_get(groups, i), "name");
+	return NULL;
+}
+
+/* Replaces `all` until it names the node of every group that runs. The exit status, after a message. */
+static int await_reports(const struct qd_groups_ask *a, json_t **all)
+{
+	for (uint32_t tries = 0, leaderless = 0;; tries++) {
+		const char *group = unreported(json_object_get(*all, "groups"));
+		if (group == NULL)
+			return 0;
+		if (json_is_null(json_object_get(*all, "leader")) && ++leaderless > LEADERLESS_TRIES) {
+			qd_ctl_complain("%s: no node leads, so nothing can be changed: see \"quorumctl why\"",
+					a->command);
+			return QD_CTL_NO_OWNER;
+		}
+		if (tries == REPORT_TRIES) {
+			qd_ctl_complain("%s: " QD_UNREPORTED_FORMAT, a->command, group);
+			return QD_CTL_DEGRADED;
+		}
+		(void)poll(NULL, 0, QD_WATCH_AGAIN_MS); /* a pause; a signal may end it early */
+		json_decref(*all);
+		*all = NULL;
+		const int status = qd_groups_get(a, all);
+		if (status != 0)
+			return status;
+	}
+}
+
+/* With --all or --group. `all` is /v1/groups, and may be replaced. */
+static int order_groups(const struct qd_groups_ask *a, enum qd_verb verb, json_t **all, const struct scope *s)
+{
+	int status = verb == QD_VERB_MAINTENANCE_ON ? await_reports(a, all) : 0;
+	if (status != 0)
+		return status;
+	const json_t *groups = json_object_get(*all, "groups");
+	if (s->all)
+		return order_their_nodes(verb, groups, s);
+	json_t *named = NULL;
+	status = qd_groups_need_named(a, groups, s->group, &named);
+	if (status == 0)
+		status = order_their_nodes(verb, named, s);
+	json_decref(named);
+	return status;
+}
+
 static int order(enum qd_verb verb, const struct scope *s)
 {
 	const struct qd_groups_ask a = {.command = qd_verb_name(verb), .socket = edit.socket};
@@ -67,9 +122,9 @@ static int order(enum qd_verb verb, const struct scope *s)
 				     a.command);
 	if (s->node != NULL)
 		return order_node(verb, s->node, s);
-	int status = s->group != NULL ? qd_groups_get_named(&a, s->group, &found) : qd_groups_get(&a, &found);
+	int status = qd_groups_get(&a, &found);
 	if (status == 0 && (s->all || s->group != NULL))
-		status = order_their_nodes(verb, s->all ? json_object_get(found, "groups") : found, s);
+		status = order_groups(&a, verb, &found, s);
 	else if (status == 0)
 		status = order_node(verb, qd_text_at(found, "answers"), s);
 	json_decref(found);

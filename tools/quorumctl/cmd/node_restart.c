@@ -65,8 +65,7 @@ static bool is_settled(const struct sight *s, const char *name, const struct sig
 		const bool was_online = qd_prop_is(was, "state", "online");
 		const bool stays_down = qd_prop_true(g, "left_alone") && !was_online;
 		const bool is_unprobed = was_online && qd_prop_is(g, "state", "unknown");
-		if ((qd_prop_true(g, "pending") && !stays_down) || is_unprobed ||
-		    json_is_null(json_object_get(g, "left_alone")))
+		if ((qd_prop_true(g, "pending") && !stays_down) || is_unprobed || qd_shown_is_unreported(g))
 			(void)snprintf(why, TEXT_BYTES, "group %s is %s", qd_prop_text(g, "name"),
 				       qd_prop_text(g, "state"));
 	}

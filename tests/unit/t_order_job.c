@@ -1,0 +1,161 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What an order does with answers that are incomplete, as around a change of leader. */
+#include "unit.h"
+
+#include "order/job.h"
+
+#include <string.h>
+
+enum { NODES = 3, MOMENT_MS = 800, LONG_MS = 60000 };
+
+static const char *const NAMES[NODES] = {"alpha", "beta", "gamma"};
+static const char TEXT[] = "cluster: demo\n"
+			   "nodes:\n"
+			   "  alpha: {id: 1, addresses: [10.0.0.1]}\n"
+			   "  beta: {id: 2, addresses: [10.0.0.2]}\n"
+			   "  gamma: {id: 3, addresses: [10.0.0.3]}\n"
+			   "groups:\n"
+			   "  web:\n"
+			   "    mode: farm\n"
+			   "    resources:\n"
+			   "      server: {script: /old}\n";
+
+/* As beta sees it. All instances run. */
+struct cluster {
+	bool is_leaderless;
+	bool is_unreported; /* it knows only of its own instance */
+	const char *gamma;  /* in /v1/status; NULL: a member of this release */
+};
+
+static json_t *groups_of(const struct cluster *c)
+{
+	json_t *list = json_array();
+	for (size_t i = 0; i < NODES; i++) {
+		const bool is_known = !c->is_unreported || i == 1;
+		json_t *group =
+			json_pack("{s:s+,s:s,s:s,s:s?,s:o}", "name", "web@", NAMES[i], "farm", "web", "state",
+				  is_known ? "online" : "unknown", "node", is_known ? NAMES[i] : NULL,
+				  "left_alone", c->is_unreported ? json_null() : json_false());
+		UNIT_EQUAL(json_array_append_new(list, group), 0);
+	}
+	return json_pack("{s:s?,s:o}", "leader", c->is_leaderless ? NULL : "alpha", "groups", list);
+}
+
+static json_t *answer(const struct cluster *c, const char *path)
+{
+	static const char CURRENT[] = "{\"member\":true,\"version\":\"0.4.0\",\"before_0_4\":false}";
+	if (strcmp(path, "/v1/groups") == 0)
+		return groups_of(c);
+	if (strcmp(path, "/v1/config") == 0)
+		return json_pack("{s:s,s:s,s:{}}", "text", TEXT, "digest", "00", "configuration");
+	UNIT_TEXT(path, "/v1/status");
+	return json_pack("{s:[o,o,o]}", "nodes", json_loads(CURRENT, 0, NULL), json_loads(CURRENT, 0, NULL),
+			 json_loads(c->gamma != NULL ? c->gamma : CURRENT, 0, NULL));
+}
+
+/* Answers its reads for that long. True: it wants to change something. */
+static bool acts(struct qd_job *j, struct cluster c, uint32_t within_ms)
+{
+	for (uint32_t ms = 0; ms < within_ms && j->stage != QD_JOB_ENDED && j->request == NULL;
+	     ms += j->delay_ms) {
+		json_t *document = answer(&c, j->path);
+		qd_job_take(j, document, qd_mono_add(j->now, qd_span_ms(j->delay_ms)));
+		json_decref(document);
+	}
+	return j->request != NULL;
+}
+
+static bool writes(const struct qd_job *j, const char *text)
+{
+	return strstr(qd_text_at(j->request, "text"), text) != NULL;
+}
+
+static void begin_change(struct qd_job *j)
+{
+	qd_job_begin(j, QD_VERB_RESOURCE_SET, "web",
+		     json_pack("{s:s,s:{s:s}}", "resource", "server", "settings", "script", "/new"));
+}
+
+static void outlast_view_change(struct qd_job *j)
+{
+	UNIT_OK(!acts(j, (struct cluster){.is_leaderless = true, .is_unreported = true}, MOMENT_MS));
+	UNIT_OK(!acts(j, (struct cluster){.is_unreported = true}, 10 * MOMENT_MS));
+	UNIT_OK(acts(j, (struct cluster){0}, MOMENT_MS));
+}
+
+static void a_change_waits(void)
+{
+	struct qd_job j;
+	begin_change(&j);
+	outlast_view_change(&j);
+	UNIT_OK(writes(&j, "previous_on: [beta, gamma]"));
+	qd_job_free(&j);
+}
+
+static void a_restart_waits(void)
+{
+	struct qd_job j;
+	qd_job_begin(&j, QD_VERB_GROUP_RESTART, "web", json_pack("{s:b}", "wait", true));
+	outlast_view_change(&j);
+	UNIT_TEXT(j.path, "/v1/groups/web@alpha/restart");
+	UNIT_EQUAL(json_array_size(j.instances), NODES);
+	qd_job_free(&j);
+}
+
+static void a_maintenance_waits(void)
+{
+	struct qd_job j;
+	qd_job_begin(&j, QD_VERB_MAINTENANCE_ON, "gamma", json_object());
+	outlast_view_change(&j);
+	UNIT_OK(writes(&j, "maintenance:"));
+	qd_job_free(&j);
+}
+
+static void the_wait_ends(void)
+{
+	for (int is_leaderless = 0; is_leaderless < 2; is_leaderless++) {
+		struct qd_job j;
+		begin_change(&j);
+		UNIT_OK(!acts(&j, (struct cluster){.is_leaderless = is_leaderless, .is_unreported = true},
+			      is_leaderless ? 2 * MOMENT_MS : LONG_MS));
+		UNIT_EQUAL(j.stage, QD_JOB_ENDED);
+		UNIT_EQUAL(j.result, is_leaderless ? QD_RESULT_NO_VIEW : QD_RESULT_FAILED);
+		qd_job_free(&j);
+	}
+}
+
+static void only_an_earlier_release_prevents_steps(void)
+{
+	static const struct {
+		const char *gamma;
+		bool has_steps;
+	} cases[] = {
+		{"{\"member\":true,\"version\":null,\"before_0_4\":false}", true},
+		{"{\"member\":false,\"version\":null,\"before_0_4\":true}", true},
+		{"{\"member\":true,\"version\":null,\"before_0_4\":true}", false},
+		{"{\"member\":true}", false},
+	};
+	for (size_t i = 0; i < UNIT_COUNT(cases); i++) {
+		struct qd_job j;
+		unit_case("%s", cases[i].gamma);
+		begin_change(&j);
+		UNIT_OK(acts(&j, (struct cluster){.gamma = cases[i].gamma}, LONG_MS));
+		UNIT_EQUAL(writes(&j, "previous_on"), cases[i].has_steps);
+		UNIT_EQUAL(json_array_size(j.lines), !cases[i].has_steps);
+		qd_job_free(&j);
+	}
+}
+
+static const struct unit_test TESTS[] = {
+	{"the change of a farm waits until it is known which instances run", a_change_waits},
+	{"so does its restart, which leaves none out", a_restart_waits},
+	{"so does the beginning of a maintenance", a_maintenance_waits},
+	{"if that stays unknown, the order fails and changes nothing", the_wait_ends},
+	{"a member that has not told its version is not taken for an earlier release",
+	 only_an_earlier_release_prevents_steps},
+};
+
+int main(void)
+{
+	return unit_run("t_order_job", TESTS, UNIT_COUNT(TESTS));
+}
