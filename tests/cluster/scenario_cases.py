@@ -576,8 +576,7 @@ def clock_steps(rig, note):
 NOISE = 'head -c 3000000 /dev/zero | tr "\\0" "x"; sleep 1000 & say checked'
 
 
-@scenario(29, 'a check that says much and leaves processes behind: none pile up',
-          lambda folder: usual(folder, check_timeout='20s'))
+@scenario(29, 'a check that says much and leaves processes behind: none pile up')
 def noisy(rig, note):
     rig.up()
 
