@@ -173,7 +173,9 @@ kill_runner_and_spare() {
     kill $!
     [ "$status" = 0 ]
   done
-  is 2 web 'online on beta'
+  [ "$(runs web)" = web.beta ]
+  is 1 web 'online on beta'
+  tgt_wait 30 is 2 web 'online on beta'
 }
 
 @test "the last group is removed, and another one comes" {

@@ -35,10 +35,12 @@ groups_start() {
   ctl 1 config apply "$T/body" --yes
 }
 
-# is NODE GROUP STATE: as that node shows it
+# is NODE GROUP STATE: as that node shows it. After an order, only the node that was asked is sure to show the result at once.
 is() {
-  [ "$(ctl "$1" group list --json | gojq -r --arg g "$2" \
-    '.[] | select(.name == $g) | .state + if .node then " on " + .node else "" end')" = "$3" ]
+  local found
+  found=$(ctl "$1" group list --json | gojq -r --arg g "$2" \
+    '.[] | select(.name == $g) | .state + if .node then " on " + .node else "" end')
+  [ "$found" = "$3" ] || { echo "node $1 shows $2 as \"$found\"" >&2 && false; }
 }
 
 # where it really runs
