@@ -257,6 +257,7 @@ static enum qd_group_why begin(struct qd_groups_context *context, struct qd_grou
 		return QD_WHY_ROOM;
 	if (qd_colocation_is_divided(groups, slot, node, context->now) && QD_RULE(GROUP_TOGETHER))
 		return QD_WHY_TOGETHER;
+	slot->shown.is = QD_GROUP_IS_OFFLINE; /* how it ended elsewhere is not its state on that node */
 	return decide(context, slot, node) ? QD_WHY_NONE : QD_WHY_MOVES;
 }
 

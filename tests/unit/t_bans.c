@@ -355,7 +355,22 @@ static void a_failback_is_tried_once(void)
 	UNIT_EQUAL(node_of(0), B);
 }
 
+static void a_failure_is_not_shown_for_the_next_node(void)
+{
+	const struct qd_event ev = {.kind = QD_EVENT_TIMEOUT};
+	describe(1);
+	configure(up_to(B));
+	UNIT_EQUAL(node_of(0), A);
+	w.at[A][0].broken = true;
+	for (uint32_t i = 0; i < ROUNDS && !w.at[A][0].banned; i++)
+		(void)one_round();
+	qd_groups_tick(&(struct qd_groups_context){.g = &w.g, .now = w.now, .out = &w.out}, &ev, true);
+	UNIT_EQUAL(w.g.slots[0].shown.node, B);
+	UNIT_EQUAL(w.g.slots[0].shown.is, QD_GROUP_IS_OFFLINE);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a failure is not shown for the next node", a_failure_is_not_shown_for_the_next_node},
 	{"a plan that was overtaken lifts no ban", a_late_plan_lifts_no_ban},
 	{"a failback that ends where it began is not repeated", a_failback_is_tried_once},
 	{"when no other node is left, one that gave the group up is tried", a_banned_node_is_the_last_resort},
