@@ -78,14 +78,32 @@ maintained() {
   run -64 ctl 3 maintenance off --all --is-off
 }
 
-@test "maintenance on --all leaves out no node that has yet to report to a new leader" {
-  python3 tests/cli/new_leader.py "$T/proxy" "$T/n3/run/api.sock" alpha 3 >"$T/proxy.log" 3>&- &
+# beta_reports_after COUNT: $T/proxy is gamma's API, but so many lists lack what beta runs
+beta_reports_after() {
+  python3 tests/cli/new_leader.py "$T/proxy" "$T/n3/run/api.sock" alpha "$1" >"$T/proxy.log" 3>&- &
   PROXY_PID=$!
   tgt_wait 30 test -s "$T/proxy.log"
+}
+
+@test "maintenance on --all leaves out no node that has yet to report to a new leader" {
+  beta_reports_after 3
   ctl 3 maintenance on --all --socket "$T/proxy"
   found=$(maintained)
   ctl 3 maintenance off --all
   [ "$found" = 'db farm@alpha farm@beta mail web' ]
+}
+
+@test "maintenance on --all fails if a node never reports, or none leads" {
+  beta_reports_after 1000
+  run -1 ctl 3 maintenance on --all --socket "$T/proxy"
+  [[ $output == *'not every node has reported its groups yet'* ]]
+  [ "$(maintained)" = '' ]
+
+  node_stop 1 KILL
+  node_stop 2 KILL
+  tgt_wait 30 is 3 web unknown
+  run -2 ctl 3 maintenance on --all
+  [[ $output == *'no node leads, so nothing can be changed'* ]]
 }
 
 has_status_line() {
