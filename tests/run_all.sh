@@ -74,11 +74,11 @@ stage unit-asan alone 'UNIT_QUICK=1 RANDOM_RUNS=100 make -s unit-asan'
 stage drv-asan alone 'JOBS=3 make -s drv-asan'
 stage sim-digest alone "make -s deps-rest && make -s programs-clang build/plain/sim build/sim-mutants && tests/run_sim.sh digest $((seeds / 10))"
 stage arm64 alone 'make -k arm64'
-stage unit-valgrind alone "UNIT_QUICK=1 RANDOM_RUNS=20 WRAP='$valgrind' make -s deps-test deps-rest unit-plain"
+stage unit-valgrind alone "UNIT_QUICK=1 RANDOM_RUNS=20 JOBS=2 WRAP='$valgrind' make -s deps-test deps-rest unit-plain"
 # Under valgrind an owner can't keep its short times: t_pair and t_quorumd are left to the other two variants. Valgrind
 # would not see the daemons that the latter starts.
 stage drv-valgrind alone "WITHOUT='t_pair t_quorumd' WRAP='$valgrind' make -s deps-rest drv-plain"
-stage fuzz alone 'make -s fuzz'
+stage fuzz alone 'JOBS=2 make -s fuzz'
 stage explore-deep alone 'make -s explore'
 stage model alone 'make -s model'
 stage matrix-pairs alone 'make -s matrix CELLS=pairs'
@@ -142,11 +142,16 @@ run()
   mv "$dir/$name.new" "$dir/$name.rc"
 }
 
-# failures_in STAGE LINES: each with so many lines after it
+# failures_in STAGE LINES: each with so many lines after it. bats prints a test's whole output: its last lines are added.
 failures_in()
 {
-  grep -aE -A "$2" --no-group-separator \
-    '^ *(FAIL|not ok|tests/[a-z_/]+\.c:[0-9]+: )|[0-9]: error:|undefined reference' "$dir/$1.log"
+  awk -v most="$2" '
+    function flush(  i) { for (i = (n > most ? n - most : 0); i < n; i++) print rest[i]; n = bats = 0 }
+    !/^#/ || /^# [^ ]*\.bats$/ { flush() }
+    /^ *(FAIL|not ok|tests\/[a-z_\/]+\.c:[0-9]+: )|[0-9]: error:|undefined reference/ { left = most + 1; bats = /^not ok/ }
+    left > 0 { print; left--; next }
+    bats { rest[n++] = $0 }
+    END { flush() }' "$dir/$1.log"
 }
 
 # reap INDEX: one line for a stage that ended, and the sums

@@ -32,6 +32,11 @@ program() {
   run -1 bats_of "$T/good.bats" "$T/missing.bats"
 }
 
+@test "each of the fuzzers that run side by side is counted" {
+  JOBS=2 run -1 env -C "$T" "$PWD/tests/run_fuzz.sh" 1 true false true false true
+  [ "${lines[-1]}" = 'fuzz: 3 passed, 2 failed, 0 skipped' ]
+}
+
 @test "a run of the model that ends without its sum is a failure" {
   program '[ "$1" = --table ] || exit 1; cat tests/data/conformance.md'
   CONFORM=$T/program run -1 tests/conform/run model
