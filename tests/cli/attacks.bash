@@ -14,6 +14,7 @@ setup() {
 }
 
 teardown() {
+  (cd "$T" && grep -E 'not heard|proposing|hand over' n?/log) || true # shown after a failure
   record_stop
   if [ -n "$BG_PID" ]; then
     kill -TERM "$BG_PID" 2>/dev/null || true

@@ -93,6 +93,8 @@ signal.pause()" 3>&- &
 
 @test "the leader moves to another address before its member could fetch the change from the old one" {
   on 1 ip addr add 10.1.0.11/24 dev e0
+  ctl 1 quorum set --dynamic off --yes # a change of the votes would not pass the filter either
+  tgt_wait 30 field_is 1 '.quorum | .votes_total == 2 and (.changing | not)' true
   # Small packets pass, so the nodes hear each other. The change is larger, and arrives only from the new address.
   on 2 nft 'add table ip f; add chain ip f i { type filter hook input priority 0; }
     add rule ip f i ip saddr 10.1.0.1 udp length > 210 counter drop'

@@ -87,7 +87,7 @@ YAML
     become "$n" quorumd >>"$T/m$n/log" 2>&1 3>&- &
   done
   for n in 1 2; do tgt_wait 30 voters "$n"; done
-  on 2 curl -sf --noproxy '*' -m 5 -o /dev/null http://10.3.0.1:9010/metrics
+  tgt_wait 30 on 2 curl -sf --noproxy '*' -m 5 -o /dev/null http://10.3.0.1:9010/metrics
   on 2 ip addr add 10.1.0.66/24 dev e0 # no node's
   run -28 on 2 curl -s --noproxy '*' --connect-timeout 0.3 --interface 10.1.0.66 http://10.1.0.1:3343/
 

@@ -134,5 +134,6 @@ YAML
   [ "$(runs web)" = alpha ]
   rmdir "$T/n1/state/scripts/new~"
   tgt_wait 30 is 1 web offline
-  called web 'start one alpha' 'stop one alpha'
+  # A stuck stop begins anew after each stop_timeout, also one that was about to succeed.
+  [[ $(xargs <"$T/calls.web") =~ ^'start one alpha'(' stop one alpha')+$ ]]
 }

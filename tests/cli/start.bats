@@ -106,7 +106,7 @@ PY
   printf '127.0.0.1 localhost\n' >"$BATS_TEST_TMPDIR/hosts"
   start_with_hosts "$BATS_TEST_TMPDIR/hosts"
   tgt_wait 30 said 'path 0: san.example: .*it is asked for again'
-  field_is 1 .state standby
+  tgt_wait 30 field_is 1 .state standby
   printf '127.0.0.2 san.example\n127.0.0.1 san.example\n' >>"$BATS_TEST_TMPDIR/hosts"
   tgt_wait 30 owner_is 1 alpha
 }
@@ -125,7 +125,7 @@ PY
   printf '127.0.0.1 localhost\n' >"$BATS_TEST_TMPDIR/hosts"
   start_with_hosts "$BATS_TEST_TMPDIR/hosts"
   tgt_wait 30 said 'witness.addresses: w.example: .*it is asked for again'
-  field_is 1 '.witness.ways[0].answered' 0
+  tgt_wait 30 field_is 1 '.witness.ways[0].answered' 0
   printf '127.0.0.92 w.example\n127.0.0.93 w.example\n' >>"$BATS_TEST_TMPDIR/hosts"
   tgt_wait 60 field_is 1 '.witness.ways[0].answered > 0' true
 }
@@ -166,7 +166,7 @@ PY
   dd if=/dev/zero of="$MOUNTED/full" bs=4k 2>/dev/null || true
   views_start 1
   tgt_wait 30 said 'No space left on device'
-  field_is 1 '.warnings | map(.code) | index("start") != null' true
+  tgt_wait 30 field_is 1 '.warnings | map(.code) | index("start") != null' true
   kill -TERM "$NODE_PID_1"
   wait "$NODE_PID_1"
   views_start 1

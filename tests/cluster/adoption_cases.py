@@ -338,15 +338,25 @@ def remove_cgroup(top):
         os.rmdir(folder)
 
 
+def start_in(node, cgroup):
+    """From its next start on."""
+    os.makedirs(cgroup)
+    node.command = lambda: ['sh', '-c', 'echo 0 >"$0/cgroup.procs" && exec "$@"', cgroup, *type(node).command(node)]
+
+
 @case('in maintenance a command is restarted by hand, and quorumd from another cgroup', plan_of(renew_ms=1000))
 def in_maintenance(rig, _):
     alpha, beta = rig.nodes[1], rig.nodes[2]
-    rig.up()
-    order(beta, 'maintenance', 'on', 'alpha')
-    first = rig.signs()[-1][2]
-    os.kill(first, signal.SIGTERM)
-    wait_for(lambda: not comm(first), rig.limit(), 'the end of web')
+    top = os.path.join(cgroup_of(os.getpid()), 'alpha-%d' % os.getpid())
     with contextlib.ExitStack() as undo:
+        start_in(alpha, top + '/system.slice/quorumd.service')
+        undo.callback(remove_cgroup, top)
+        undo.callback(alpha.close)
+        rig.up()
+        order(beta, 'maintenance', 'on', 'alpha')
+        first = rig.signs()[-1][2]
+        os.kill(first, signal.SIGTERM)
+        wait_for(lambda: not comm(first), rig.limit(), 'the end of web')
         manual = undo.enter_context(by_hand(rig))
         undo.callback(manual.kill)
 
@@ -365,13 +375,9 @@ def in_maintenance(rig, _):
         order(beta, 'maintenance', 'on', 'alpha')
         rig.end_quorumd(signal.SIGTERM)
         rig.wait_view([2, 3])
-        shell = os.path.join(cgroup_of(os.getpid()), 'shell-%d' % os.getpid())
-        os.mkdir(shell)
-        undo.callback(remove_cgroup, shell)
-        usual = alpha.command()
-        alpha.command = lambda: ['sh', '-c', 'echo 0 >"$0/cgroup.procs" && exec "$@"', shell, *usual]
+        shell = top + '/user.slice/shell.scope'
+        start_in(alpha, shell)
         rig.start_again()
-        undo.callback(alpha.close)
         rig.wait_view([1, 2, 3])
         need(cgroup_of(rig.one('quorumd')) == shell, 'quorumd is in the same cgroup')
         order(beta, 'maintenance', 'off', 'alpha')
@@ -399,6 +405,7 @@ def secret_is_handed_on(rig, _):
     rig.end_quorumd(signal.SIGUSR2)
     rig.start_again()
     alpha.wait_line('group box: adopted here|not executed', rig.limit(), at)
+    wait_for(alpha.status, rig.limit(), 'the next quorum-api')
     order(alpha, 'group', 'stop', 'box')
     need(not alpha.find_line('not executed') and rig.read('calls')[-1] == ['alpha', 'stop'], 'box: %s' % rig.read('calls'))
 

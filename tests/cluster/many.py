@@ -433,11 +433,12 @@ class Many(cluster.Rig):
         return bool(views) and views[-1][2].split() == [str(i) for i in sorted(members)]
 
     def wait_view(self, members, of=None):
-        """Each of `of`, or of the members, says that it is in a view of exactly the members."""
+        """Each of `of`, or of the members, says that it is in a view of exactly the members, and has had a quorum-api."""
         for number in of or members:
             node = self.nodes[number]
             wait_for(lambda n=node: self.in_view(n, members), self.limit(),
                      '%s in a view of nodes %s' % (node.name, ' '.join(map(str, members))))
+            wait_for(lambda n=node: os.path.exists(n.folder + '/run/api.sock'), self.limit(), 'quorum-api on ' + node.name)
 
     def owner(self):
         """The node whose service started last and was not stopped, or None."""

@@ -586,7 +586,8 @@ def noisy(rig, note):
     rig.first('g.service.monitor', NOISE)
     wait_for(lambda: len(rig.said('checked', at)) > 20, 3 * rig.limit(), 'checks')
     need(len(left()) < 3, '%d processes are left' % len(left()))
-    need(rig.pid('alpha', 'g.service') == pid and not rig.done(at), 'done: %s' % rig.done(at))
+    logged = [text.replace('xxx', '') for when, text in rig.nodes[1].lines if when >= at and 'g/service: ' not in text]
+    need(rig.pid('alpha', 'g.service') == pid and not rig.done(at), '\n'.join(['done: %s' % rig.done(at), *logged]))
     os.kill(pid, signal.SIGKILL)
     wait_for(lambda: rig.done(at), rig.limit(), 'the end to be noticed')
     note('%d checks, %d processes left, %d lines in the log' % (len(rig.said('checked', at)), len(left()),

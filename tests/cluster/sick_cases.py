@@ -154,12 +154,16 @@ while not select.select([0], [], [], 0.02)[0]:
 '''
 
 
+def set_available(node, kib):
+    with open(os.open(node.folder + '/meminfo', os.O_WRONLY | os.O_CREAT, 0o644), 'w', encoding='utf-8') as file:
+        file.write('MemTotal: 1000000 kB\nMemAvailable: %7d kB\nSwapFree: 0 kB\n' % kib)
+
+
 class Memories(Groups):
     """Each node has its own files for what the kernel says of its memory; `vm-test/run sick` fills real memory."""
 
     def mounting(self, node):
-        with open(node.folder + '/meminfo', 'w', encoding='utf-8') as file:
-            file.write('MemTotal: 1000000 kB\nMemAvailable: 1000 kB\nSwapFree: 0 kB\n')
+        set_available(node, 500000)  # a node that starts with less is passed over at first
         with open(node.folder + '/pressure', 'w', encoding='utf-8') as file:
             file.write('some avg10=0.00 avg60=0.00 avg300=0.00 total=0\n')
         return [*binding(node.folder + '/meminfo', '/proc/meminfo'), *binding(node.folder + '/pressure', '/proc/pressure/memory')]
@@ -168,6 +172,7 @@ class Memories(Groups):
 @contextlib.contextmanager
 def stalled(node):
     """Some process waits for memory. Like the kernel's, the count goes on however busy the machine is."""
+    set_available(node, 1000)
     with subprocess.Popen(['chrt', '--rr', '1', sys.executable, '-Sc', STALL, node.folder + '/pressure'],
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE) as counter:
         need(counter.stdout.readline(), 'the counter of stalls has not started')
