@@ -290,6 +290,7 @@
 	X(MAINTENANCE_UNPROVED, "G.7", "after a maintenance an agent that is gone hides a manual start")     \
 	X(MAINTENANCE_MOOT, "G.7", "the end of a maintenance starts a stopped group without its base")       \
 	X(MAINTENANCE_UNDECIDED, "G.7", "a copy that stops elsewhere gets the one in maintenance stopped")   \
+	X(MAINTENANCE_NO_TARGET, "G.7", "a group stops for a move to a node that only probes it")            \
 	X(MAINTENANCE_UNWANTED, "G.7", "the end of a maintenance starts a group that a person has stopped")  \
 	X(GROUP_MAINTENANCE, "G.7", "a group starts although it is in maintenance on an absent node")        \
 	X(GROUP_PROBED, "G.3", "a probe in maintenance counts as proof that no node outside runs it")        \

@@ -3,11 +3,18 @@
 #include "base/rand.h"
 #include "group/groups_internal.h"
 
+/* A node that has it in maintenance probes it after each start of its runner, and takes no order to start it. */
+static uint64_t probing(const struct qd_group_plan *plan)
+{
+	const bool runs_elsewhere = (plan->may_run & ~plan->maintained) != 0;
+	return runs_elsewhere && QD_RULE(MAINTENANCE_NO_TARGET) ? plan->maintained : 0;
+}
+
 /* The nodes that could have the group if there were no constraints. */
 static uint64_t candidates(const struct qd_groups *g, const struct qd_group_slot *s, uint64_t pardoned)
 {
 	const uint64_t owners = QD_RULE(GROUP_OWNERS) ? s->owners : qd_set_all();
-	const uint64_t banned = s->plan.banned & ~pardoned;
+	const uint64_t banned = (s->plan.banned & ~pardoned) | probing(&s->plan);
 	return s->failovers.held ? 0
 				 : g->lease.members & owners & ~g->lease.paused & ~g->lease.doomed & ~banned;
 }

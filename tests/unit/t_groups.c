@@ -595,6 +595,34 @@ static void a_probe_is_not_taken_for_the_owner(void)
 	UNIT_EQUAL(g.slots[0].shown.node, BEST);
 }
 
+static void a_probe_attracts_no_group(void)
+{
+	enum { FAILBACK, DRAIN, BY_HAND, REASON_COUNT };
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
+	struct qd_group_slot *s = &g.slots[0];
+	for (int reason = 0; reason < REASON_COUNT; reason++) {
+		unit_case("reason %d", reason);
+		begin_leading(&t);
+		s->owners = qd_set_of(BEST) | qd_set_of(3);
+		s->maintenance = BEST;
+		say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_MAINTENANCE);
+		say(&t, 3, QD_GROUP_IS_ONLINE, QD_WHY_NONE);
+		const uint64_t decided = s->plan.decided;
+		s->joined = qd_set_of(BEST);
+		s->failback = reason == FAILBACK ? QD_ALL_HOURS : 0;
+		g.drained = g.lease.paused = reason == DRAIN ? qd_set_of(3) : 0;
+		s->plan.moving = reason == BY_HAND ? QD_ANYWHERE : 0;
+		say(&t, BEST, QD_GROUP_IS_STARTING, QD_WHY_MAINTENANCE);
+		UNIT_EQUAL(s->plan.node, 3);
+		UNIT_EQUAL(s->plan.decided, decided);
+		s->maintenance = 0;
+		say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+		UNIT_EQUAL(s->plan.target, BEST);
+	}
+}
+
 static void maintenance_keeps_its_decision(void)
 {
 	static struct qd_groups g;
@@ -1017,6 +1045,7 @@ static const struct unit_test TESTS[] = {
 	 nothing_stops_for_what_may_return},
 	{"no group starts after one whose node is silent", a_silent_base_is_not_built_on},
 	{"of two copies with one token, the one in maintenance loses", a_probe_is_not_taken_for_the_owner},
+	{"no group moves to a node that probes it in maintenance", a_probe_attracts_no_group},
 	{"a group that others make room for keeps its target", a_target_does_not_follow_the_load},
 	{"a node that is behind does not show a removed group as online",
 	 a_removed_group_is_not_shown_as_online},
