@@ -331,7 +331,7 @@ on() {
 }
 
 @test "config check and --check give the same first error" {
-  for change in 's/^times/tims/' 's/3s/3/' '1i log: {level: loud}' '1i api: {mode: 432}' 's/^node:.*/run_dir: x/'; do
+  for change in 's/^times/tims/' 's/renew: 3s/renew: 3/' '1i log: {level: loud}' '1i api: {mode: 432}' 's/^node:.*/run_dir: x/'; do
     sed "$change" "$FILE" >"$FILE.bad"
     run -78 build/quorumd --check "$FILE.bad"
     first=${lines[0]}

@@ -131,7 +131,7 @@ sign_in() {
   answers /commands/config-apply 401 --data-binary "@$T/request"
   commands config-apply 400 '{password: $second, $text}'
   SECOND=$PASSWORD commands config-apply 403 '{password: $second, $text, $from}'
-  run -1 grep web <(ctl 1 config show)
+  run -1 grep -w web <(ctl 1 config show)
   ends config-apply 78 '{password: $second, text: ($text + "scripts: 1\n"), $from}'
   grep '/dev/stdin:[0-9]' "$T/answer"
   ends config-apply 1 '{password: $second, text: ($text | sub("{script"; "{maintenance: alpha, script")), $from}'

@@ -178,7 +178,7 @@ health_is() {
   tgt_wait 30 sees 1 2
   echo y >&7
   tgt_wait 30 grep -q 'done: every member has stored' "$T/said"
-  ask 's/7m/8m/'
+  ask 's/retry_period: 7m/retry_period: 8m/'
   ctl 1 group start db
   echo y >&7
   tgt_wait 30 grep -q 'was changed meanwhile' "$T/said"
