@@ -80,7 +80,7 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 		"The node on which the group is in maintenance: it keeps running there without\n.Nm quorumd\n"
 		"and starts nowhere else.\nSet by\n.Ql quorumctl maintenance ."},
 	[QD_KEY_PREVIOUS_ON] = {"previous_on", QD_VALUE_OTHER, 0, 0, 0, 0,
-		"a list of names or ids of `owners`, without the one with the lowest id", "none",
+		"a list of names or ids of `owners`, each once, and not all of them", "none",
 		"The nodes on which a farm still runs with\n.Ic previous_resources .\n"
 		"A change of a farm sets both, and removes them with its last instance."},
 	[QD_KEY_FAILOVER_THRESHOLD] = {"failover_threshold", QD_VALUE_NUMBER, 0, 0, 1000, QD_FAILOVERS_BY_NODES, NULL, "the number of nodes minus one",
@@ -92,7 +92,7 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 		"How long the group is banned from a node on which it failed.\n.Xr quorumd-groups 7\n"
 		"says when a ban ends earlier."},
 	[QD_KEY_PREVIOUS_RESOURCES] = {"previous_resources", QD_VALUE_OTHER, 0, 0, 0, 0,
-		"a map, as `resources`", "none",
+		"a map, as `resources`, or a list with one for each node of `previous_on`", "none",
 		"The resources of a farm on the nodes of\n.Ic previous_on ."},
 	[QD_KEY_RESOURCES] = {"resources", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a map of 1 to 64 names to maps of the keys below", "one resource with the group's name, whose settings are written in the group",

@@ -4,6 +4,7 @@
 
 #include "base/assert.h"
 #include "conf/defaults.h"
+#include "conf/groups.h"
 #include "conf/schema.h"
 
 #include <inttypes.h>
@@ -32,11 +33,21 @@ static const struct qd_table_resource *resource_at(const struct place *p, uint32
 	return &qd_table_resources(p->table)[p->group->first + i];
 }
 
-/* Of a farm the first instance stands for all. */
+/* Of a farm one instance stands for all. */
 static bool is_written(const struct qd_table *t, uint32_t i)
 {
 	const struct qd_table_group *groups = qd_table_groups(t);
-	return i == 0 || groups[i].farm == 0 || groups[i].farm != groups[i - 1].farm;
+	return &groups[i] == qd_conf_groups_current(t, &groups[i]);
+}
+
+/* The instances of its farm, or only the group itself. `g` NULL: the first. NULL: there are no more. */
+static const struct qd_table_group *next_instance(const struct place *p, const struct qd_table_group *g)
+{
+	const struct qd_table_group *all = qd_table_groups(p->table);
+	for (g = g != NULL ? g + 1 : all; g < all + p->table->group_count; g++)
+		if (g == p->group || (g->farm != 0 && g->farm == p->group->farm))
+			return g;
+	return NULL;
 }
 
 /* Its keys stand in the group, where `wanted` is the group's. */
@@ -200,12 +211,9 @@ static void add_agent(struct qd_yaml *y, const struct place *p, enum qd_group_ke
 /* The node on which a group stays as it is, if one is named; of a farm a list. */
 static void add_maintenance(struct qd_yaml *y, const struct place *p)
 {
-	const struct qd_table_group *all = qd_table_groups(p->table);
 	const bool farm = p->group->farm != 0;
 	uint32_t count = 0;
-	for (const struct qd_table_group *g = p->group; g < all + p->table->group_count; g++) {
-		if (g != p->group && is_written(p->table, (uint32_t)(g - all)))
-			break;
+	for (const struct qd_table_group *g = next_instance(p, NULL); g != NULL; g = next_instance(p, g)) {
 		if (g->maintenance != 0)
 			qd_yaml_add(y, "%s%s%s",
 				    !farm	   ? ""
@@ -218,11 +226,10 @@ static void add_maintenance(struct qd_yaml *y, const struct place *p)
 		qd_yaml_add(y, "]");
 }
 
-/* The next instance behind `g` that has other resources than the first one of its farm; NULL: there is none. */
+/* As next_instance(), of those with previous resources. */
 static const struct qd_table_group *next_previous(const struct place *p, const struct qd_table_group *g)
 {
-	const struct qd_table_group *all = qd_table_groups(p->table);
-	while (++g < all + p->table->group_count && !is_written(p->table, (uint32_t)(g - all)))
+	while ((g = next_instance(p, g)) != NULL)
 		if (g->first != p->group->first)
 			return g;
 	return NULL;
@@ -230,7 +237,7 @@ static const struct qd_table_group *next_previous(const struct place *p, const s
 
 static void add_previous_on(struct qd_yaml *y, const struct place *p)
 {
-	const struct qd_table_group *first = next_previous(p, p->group);
+	const struct qd_table_group *first = next_previous(p, NULL);
 	for (const struct qd_table_group *g = first; g != NULL; g = next_previous(p, g))
 		qd_yaml_add(y, "%s%s", g == first ? "[" : ", ", p->conf->nodes[g->instance].name);
 	if (first != NULL)
@@ -366,16 +373,30 @@ static void write_keys(struct qd_yaml *y, const struct place *p, enum qd_group_k
 	}
 }
 
-/* `key` NULL: the keys of its one resource stand in the group. */
-static void write_resources(struct qd_yaml *y, struct place p, const char *key)
+static void write_resources(struct qd_yaml *y, struct place p, const struct qd_table_group *of)
 {
-	if (key != NULL)
-		qd_yaml_add(y, "    %s:\n", key);
+	p.group = of;
 	for (uint32_t k = 0; k < p.group->count; k++) {
 		p.resource = resource_at(&p, k);
-		if (key != NULL)
-			qd_yaml_add(y, "      %s:\n", text_at(&p, p.resource->name));
-		write_keys(y, &p, QD_KEY_TYPE, QD_KEY_COUNT - 1, key == NULL ? 4 : 8);
+		qd_yaml_add(y, "      %s:\n", text_at(&p, p.resource->name));
+		write_keys(y, &p, QD_KEY_TYPE, QD_KEY_COUNT - 1, 8);
+	}
+}
+
+static void write_previous(struct qd_yaml *y, const struct place *p)
+{
+	const struct qd_table_group *g = next_previous(p, NULL);
+	if (g == NULL)
+		return;
+	const struct qd_table_group *second = next_previous(p, g);
+	qd_yaml_add(y, "    previous_resources:\n");
+	if (second == NULL || second->first == g->first) {
+		write_resources(y, *p, g);
+		return;
+	}
+	for (; g != NULL; g = next_previous(p, g)) {
+		qd_yaml_add(y, "    -\n");
+		write_resources(y, *p, g);
 	}
 }
 
@@ -389,10 +410,14 @@ void qd_groups_write(struct qd_yaml *y, const struct qd_conf_full *from)
 			continue;
 		qd_yaml_add(y, "  %s:\n", qd_table_key(groups, p.group));
 		write_keys(y, &p, QD_KEY_OWNERS, QD_KEY_RETRY_PERIOD, 4);
-		write_resources(y, p, is_single(&p) ? NULL : "resources");
-		p.group = next_previous(&p, p.group);
-		if (p.group != NULL)
-			write_resources(y, p, "previous_resources");
+		if (is_single(&p)) {
+			p.resource = resource_at(&p, 0);
+			write_keys(y, &p, QD_KEY_TYPE, QD_KEY_COUNT - 1, 4);
+		} else {
+			qd_yaml_add(y, "    resources:\n");
+			write_resources(y, p, p.group);
+		}
+		write_previous(y, &p);
 	}
 }
 
@@ -476,7 +501,7 @@ static struct place find_group(const struct place *in, const char *name)
 	struct place p = {.conf = in->conf, .table = in->table};
 	for (uint32_t i = 0; i < group_count(in) && p.group == NULL; i++)
 		if (strcmp(qd_table_key(in->table, &qd_table_groups(in->table)[i]), name) == 0)
-			p.group = &qd_table_groups(in->table)[i];
+			p.group = qd_conf_groups_current(in->table, &qd_table_groups(in->table)[i]);
 	return p;
 }
 

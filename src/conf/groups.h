@@ -22,6 +22,10 @@ enum {
 int qd_conf_groups(const struct qd_conf_text *text, const struct qd_conf *conf, struct qd_table **out,
 		   struct qd_conf_messages *messages);
 
+/* The first instance of that one's farm that is not in `previous_on`; a group of no farm itself. */
+const struct qd_table_group *qd_conf_groups_current(const struct qd_table *groups,
+						    const struct qd_table_group *g);
+
 /* What the configuration calls resource `i` of the table: "groups.web.resources.server", or "groups.web" where the group is
  * that one resource. */
 void qd_conf_groups_path(const struct qd_table *groups, uint32_t i, char to[QD_GROUP_PATH_MAX]);

@@ -158,7 +158,7 @@ void qd_conf_usable_check_groups(struct qd_conf_tree *tree, const struct qd_tabl
 {
 	const struct qd_table_group *all = qd_table_groups(groups);
 	for (const struct qd_table_group *g = all; g < all + groups->group_count; g++) {
-		if (g > all && g->farm != 0 && g->farm == g[-1].farm)
+		if (g != qd_conf_groups_current(groups, g))
 			continue;
 		check_name(tree, (struct qd_conf_mark){g->line, 1, tree->file}, "groups",
 			   qd_table_key(groups, g));

@@ -126,7 +126,7 @@ bool qd_draft_make(struct qd_draft *d, const char *text, size_t len_bytes)
 	const bool whole = d->verb == QD_VERB_CONFIG_APPLY && d->continued == NULL;
 	const bool keeps = whole && json_is_true(json_object_get(d->body, "keep_state"));
 	d->differences = json_array();
-	d->changing = json_array();
+	d->awaited = json_array();
 	d->rolling = json_array();
 	if (!take_groups(d, qd_conf_parse_agreed(&old, &d->conf, &d->messages), &old, &d->conf, &d->groups))
 		return false;
@@ -147,8 +147,7 @@ bool qd_draft_make(struct qd_draft *d, const char *text, size_t len_bytes)
 					      note_difference, d->differences);
 	/* The state is written where an order would not have put it, so the bytes say nothing. */
 	d->changed = keeps ? json_array_size(d->differences) > 0 : d->changed;
-	if (d->rolls && d->continued == NULL && qd_draft_changes_farm(d) &&
-	    !qd_draft_begin_rollout(d, text, len_bytes))
+	if (d->rolls && qd_draft_changes_farm(d) && !qd_draft_rollout_step(d, text, len_bytes))
 		return false;
 	d->result = QD_RESULT_DONE;
 	return true;
@@ -160,7 +159,7 @@ void qd_draft_free(struct qd_draft *d)
 		return;
 	qd_splice_close(&d->splice);
 	json_decref(d->differences);
-	json_decref(d->changing);
+	json_decref(d->awaited);
 	json_decref(d->rolling);
 	free(d->groups);
 	free(d->fresh_groups);

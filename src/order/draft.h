@@ -18,9 +18,8 @@ struct qd_draft {
 	bool ending;	     /* maintenance off: its first step */
 	bool at_once;	     /* it has only the second */
 
-	bool rolls; /* farms change instance by instance; `shown` tells which instances run */
-	const json_t *
-		continued; /* the farms whose next instance changes, in place of the verb's edit; NULL: none */
+	bool rolls;		 /* farms change instance by instance; `shown` tells which instances run */
+	const json_t *continued; /* `rolling` of the step before, in place of the verb's edit; or NULL */
 
 	struct qd_conf conf; /* in force */
 	struct qd_table *groups;
@@ -30,11 +29,11 @@ struct qd_draft {
 	struct qd_table *fresh_groups;
 	json_t *differences; /* {"key", "old", "new"} each */
 
-	json_t *changing; /* the instances that this step of a rollout restarts */
-	json_t *rolling;  /* the farms that have more steps */
+	json_t *awaited; /* {"name", "restarts"}: instances that must work before a rollout goes on */
+	json_t *rolling; /* the farms that have more steps, as this one leaves them */
 
 	uint32_t node;			    /* that it is about */
-	const struct qd_table_group *group; /* in `groups`; of a farm the first instance */
+	const struct qd_table_group *group; /* in `groups`; of a farm qd_conf_groups_current() */
 	const char *resource;		    /* NULL: the whole group */
 	uint32_t count;			    /* groups whose maintenance changes */
 
@@ -90,9 +89,11 @@ bool qd_draft_expand_group(struct qd_draft *d, const char *group);
 /* draft_state.c: d->splice, d->fresh and d->fresh_groups are of a whole new text */
 bool qd_draft_keep_state(struct qd_draft *d, const struct qd_splice *in_force);
 
-/* draft_rollout.c; `text` is the one in force */
-bool qd_draft_begin_rollout(struct qd_draft *d, const char *text, size_t len_bytes);
+/* draft_rollout.c. These two make the text of the finished change: of the order's group, and of d->continued. */
+bool qd_draft_resume_rollout(struct qd_draft *d);
 bool qd_draft_continue_rollout(struct qd_draft *d);
+/* Turns that into the next step from `text`, the one in force. */
+bool qd_draft_rollout_step(struct qd_draft *d, const char *text, size_t len_bytes);
 
 /* draft_cluster.c */
 bool qd_draft_pause(struct qd_draft *d);

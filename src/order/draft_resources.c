@@ -183,7 +183,8 @@ bool qd_draft_resource_add(struct qd_draft *d)
 		return qd_draft_refuse(d, QD_RESULT_REFUSED,
 				       "there is a resource %s/%s already: quorumctl resource set changes it",
 				       d->name, name);
-	return qd_draft_expand_group(d, d->name) && put_settings(d, name, false);
+	return qd_draft_expand_group(d, d->name) && put_settings(d, name, false) &&
+	       qd_draft_resume_rollout(d);
 }
 
 bool qd_draft_resource_set(struct qd_draft *d)
@@ -192,7 +193,7 @@ bool qd_draft_resource_set(struct qd_draft *d)
 	uint32_t i = 0;
 	return qd_draft_find_group(d) && qd_draft_find_resource(d, name, &i) &&
 	       follow_address(d, resource_at(d, i)) &&
-	       put_settings(d, name, resource_at(d, i)->kind == QD_AGENT_OCF);
+	       put_settings(d, name, resource_at(d, i)->kind == QD_AGENT_OCF) && qd_draft_resume_rollout(d);
 }
 
 bool qd_draft_resource_remove(struct qd_draft *d)
@@ -213,5 +214,6 @@ bool qd_draft_resource_remove(struct qd_draft *d)
 					       "%s/%s needs=...\"",
 					       user, name, d->name, user);
 	}
-	return qd_draft_set(d, QD_PATH("groups", d->name, "resources", name), NULL);
+	return qd_draft_set(d, QD_PATH("groups", d->name, "resources", name), NULL) &&
+	       qd_draft_resume_rollout(d);
 }

@@ -2,6 +2,7 @@
 /* Carries what operators have stopped, paused or put into maintenance over into a whole new text. For a node, group or
  * resource that exists already, the text's own word on that does not count. */
 #include "conf/group_keys.h"
+#include "conf/groups.h"
 #include "order/draft.h"
 
 #include <string.h>
@@ -47,7 +48,7 @@ static const struct qd_table_group *find_entry(const struct qd_table *t, const c
 {
 	for (uint32_t i = 0; i < t->group_count; i++)
 		if (strcmp(qd_table_key(t, &qd_table_groups(t)[i]), key) == 0)
-			return &qd_table_groups(t)[i];
+			return qd_conf_groups_current(t, &qd_table_groups(t)[i]);
 	return NULL;
 }
 
@@ -60,7 +61,7 @@ bool qd_draft_keep_state(struct qd_draft *d, const struct qd_splice *in_force)
 		const struct qd_table_group *was = &qd_table_groups(d->groups)[i];
 		const char *key = qd_table_key(d->groups, was);
 		const struct qd_table_group *is = find_entry(d->fresh_groups, key);
-		if (is == NULL)
+		if (is == NULL || was != qd_conf_groups_current(d->groups, was))
 			continue;
 		json_t *node = qd_splice_get(in_force, QD_PATH("groups", key, "maintenance"));
 		rc |= json_object_set(maintenance, key, node != NULL ? node : json_null());

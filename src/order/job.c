@@ -187,19 +187,21 @@ static void watch(struct qd_job *j, const char *name)
 		return;
 	}
 	qd_watch_free(&j->watch);
-	j->watch = (struct qd_watch){.verb = j->verb,
-				     .name = name,
-				     .in_place = restarts,
-				     .on_probation = restarts,
-				     .passed = j->passed,
-				     .to = json_string_value(json_object_get(j->body, "to")),
-				     .before = qd_shown_named(json_object_get(j->groups, "groups"), name)};
+	j->watch = (struct qd_watch){
+		.verb = j->verb,
+		.name = name,
+		.in_place = restarts,
+		.is_restarted = json_is_false(json_object_get(json_array_get(j->instances, 0), "restarts")),
+		.on_probation = restarts,
+		.passed = j->passed,
+		.to = json_string_value(json_object_get(j->body, "to")),
+		.before = qd_shown_named(json_object_get(j->groups, "groups"), name)};
 	get(j, QD_JOB_WATCH, "/v1/groups");
 }
 
 static const char *steered(const struct qd_job *j)
 {
-	return j->instances != NULL ? json_string_value(json_array_get(j->instances, 0)) : j->name;
+	return j->instances != NULL ? qd_text_at(json_array_get(j->instances, 0), "name") : j->name;
 }
 
 /* The instances before have come back. */
@@ -440,14 +442,10 @@ static void take_flaps(struct qd_job *j, json_t *document)
 		watch(j, j->name);
 }
 
-static void take_change(struct qd_job *j, json_t *document)
+/* The draft is in force. It may be a step of a rollout. */
+static void follow_draft(struct qd_job *j)
 {
-	if (!json_is_true(json_object_get(document, "done"))) {
-		take_refusal(j, document);
-		return;
-	}
-	j->changed = true;
-	if (j->rolling == NULL && json_array_size(j->draft->rolling) == 0) {
+	if (j->rolling == NULL && json_array_size(j->draft->awaited) == 0) {
 		follow(j);
 		return;
 	}
@@ -456,8 +454,18 @@ static void take_change(struct qd_job *j, json_t *document)
 	json_decref(j->rolling);
 	json_decref(j->instances);
 	j->rolling = json_incref(j->draft->rolling);
-	j->instances = json_incref(j->draft->changing);
+	j->instances = json_incref(j->draft->awaited);
 	roll_on(j);
+}
+
+static void take_change(struct qd_job *j, json_t *document)
+{
+	if (!json_is_true(json_object_get(document, "done"))) {
+		take_refusal(j, document);
+		return;
+	}
+	j->changed = true;
+	follow_draft(j);
 }
 
 static json_t *resource_of(const struct qd_job *j)
@@ -479,7 +487,7 @@ static void proceed(struct qd_job *j)
 			       "is_off", has(j, "is_off") ? json_integer(d->node) : NULL, "text",
 			       d->splice.text));
 	else
-		follow(j);
+		follow_draft(j);
 }
 
 static void take_reset(struct qd_job *j, json_t *document)
@@ -538,7 +546,7 @@ static bool make_draft(struct qd_job *j)
 
 static void take_config(struct qd_job *j, json_t *document)
 {
-	const json_t *from = j->changed ? NULL : json_object_get(j->body, "from");
+	const json_t *from = j->changed || j->rolling != NULL ? NULL : json_object_get(j->body, "from");
 	if (json_object_get(document, "reply") != NULL) {
 		take_refusal(j, document);
 		return;
@@ -605,7 +613,9 @@ static json_t *running_of(const json_t *named)
 		const json_t *g = json_array_get(named, i);
 		if (json_is_string(json_object_get(g, "node")) ||
 		    (json_array_size(names) == 0 && i + 1 == json_array_size(named)))
-			(void)json_array_append(names, json_object_get(g, "name")); /* seen */
+			(void)json_array_append_new(names,
+						    json_pack("{s:s,s:b}", "name", qd_text_at(g, "name"),
+							      "restarts", true)); /* seen */
 	}
 	return names;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "order/shown.h"
 
+#include "conf/groups.h"
 #include "conf/value.h"
 
 #include <string.h>
@@ -52,8 +53,10 @@ enum qd_result qd_shown_entry(const struct qd_conf *conf, const struct qd_table 
 	struct qd_guess guess = {.given = name};
 	for (uint32_t i = 0; i < t->group_count; i++) {
 		*out = &qd_table_groups(t)[i];
-		if (strcmp(qd_table_key(t, *out), name) == 0)
+		if (strcmp(qd_table_key(t, *out), name) == 0) {
+			*out = qd_conf_groups_current(t, *out);
 			return QD_RESULT_DONE;
+		}
 		if (strcmp(qd_table_text(t, (*out)->name), name) == 0) {
 			refuse_instance(name, why);
 			return QD_RESULT_FAILED;

@@ -25,7 +25,7 @@ const char *qd_shown_farm(const json_t *group);
 /* Its name under the key `groups`: that of its farm, or its own. */
 const char *qd_shown_key(const json_t *group);
 
-/* What a name means under the key `groups`: a group, or the first instance of a farm. QD_RESULT_DONE, or `why`. */
+/* What a name means under the key `groups`: a group, or the current instance of a farm. QD_RESULT_DONE, or `why`. */
 enum qd_result qd_shown_entry(const struct qd_conf *conf, const struct qd_table *t, const char *name,
 			      const struct qd_table_group **out, char why[QD_VERB_WHY_MAX]);
 

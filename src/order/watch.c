@@ -104,7 +104,8 @@ static bool has_heard(const struct qd_watch *w, const json_t *group)
 	if (starts && !has_text(group, "wanted", "online"))
 		return false;
 	if (w->in_place)
-		return differs(group, before, "token") || differs(group, before, "since_unix_ms");
+		return w->is_restarted || differs(group, before, "token") ||
+		       differs(group, before, "since_unix_ms");
 	const bool is_decided_again = w->verb == QD_VERB_GROUP_MOVE || has_text(before, "state", "failed");
 	return !is_decided_again || differs(group, before, "token");
 }

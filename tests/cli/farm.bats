@@ -181,3 +181,53 @@ SH
   [[ $output == *'web@alpha/server has failed'*'the change stops at web@beta'* ]]
   ctl 3 config show | grep 'previous_on: \[gamma\]'
 }
+
+# version NAME [NODE]: another agent, whose start fails on that node, or on '*'
+version() {
+  install /dev/stdin "$T/$1" <<SH
+#!/bin/sh
+case "\$1 \$QUORUMD_NODE" in 'start '${2:-none}) exit 1 ;; esac
+exec "$T/agent" "\$@"
+SH
+}
+
+# The nodes that have stopped something of the farm since the last call, in that order.
+stopped() {
+  sed -n 's/^web //p' "$T/stops" | uniq | xargs
+  : >"$T/stops"
+}
+
+@test "farm: no instance restarts for a correction or a rollback before the failed one is back" {
+  version picky beta
+  version broken '*'
+  ctl 1 config show >"$T/before"
+  run -1 ctl 1 resource set web/server "script=$T/picky" --yes
+  tgt_wait 30 is 1 web@beta failed
+  [ "$(stopped)" = 'alpha beta' ]
+  for _ in first repeated; do
+    run -1 ctl 1 resource set web/server "script=$T/broken" --yes
+    [[ $output == *'web@gamma/server restarts'*'the change stops at web@beta'* ]]
+    tgt_wait 30 is 1 web@beta failed
+  done
+  [ "$(stopped)" = beta ]
+  serves alpha gamma
+  ctl 1 config show | grep 'previous_on: \[alpha, gamma\]'
+  run -1 edited '/previous_resources:/s|/agent|/broken|g'
+  [[ $output == *'2 instances would restart together'* ]]
+  ctl 1 config rollback --yes
+  serves alpha beta gamma
+  [[ $(stopped) != *gamma* ]]
+  ctl 1 config show | diff - "$T/before"
+}
+
+@test "farm: a repeated change goes on, past a failed instance whose node is paused" {
+  version picky alpha
+  run -1 ctl 1 resource set web/server "script=$T/picky" --yes
+  tgt_wait 30 is 1 web@alpha failed
+  [ "$(stopped)" = alpha ]
+  ctl 1 node pause alpha
+  ctl 1 resource set web/server "script=$T/picky" --yes --no-wait
+  [ "$(stopped)" = 'beta gamma' ]
+  serves beta gamma
+  run -1 grep previous <(ctl 1 config show)
+}

@@ -150,6 +150,46 @@ static void is_written_as_one_group(void)
 	UNIT_OK(conf.groups_digest == digest);
 }
 
+static void keeps_previous_resources(void)
+{
+	static const struct {
+		const char *keys, *scripts[3];
+	} cases[] = {
+		{"previous_on: [beta, 5], previous_resources: {s: {script: /1}}", {"/3", "/1", "/1"}},
+		{"previous_on: alpha, previous_resources: {s: {script: /1}}", {"/1", "/3", "/3"}},
+		{"previous_on: [gamma, alpha], previous_resources: [{s: {script: /1}}, {s: {script: /2}}]",
+		 {"/2", "/3", "/1"}},
+	};
+	static char text[TEXT_BYTES];
+	for (size_t i = 0; i < UNIT_COUNT(cases); i++) {
+		unit_case("%s", cases[i].keys);
+		(void)snprintf(text, sizeof(text),
+			       "  a: {mode: farm, script: /3, maintenance: [alpha], %s}\n", cases[i].keys);
+		takes(text);
+		text[qd_cluster_conf_write(&(struct qd_conf_full){&conf, table}, text, sizeof(text) - 1)] =
+			'\0';
+		UNIT_OK(strstr(text, "\n    script: \"/3\"\n") != NULL);
+		takes(strstr(text, "  a:\n"));
+		UNIT_EQUAL(qd_table_groups(table)[0].maintenance, 1);
+		for (size_t k = 0; k < 3; k++)
+			UNIT_TEXT(qd_table_text(
+					  table,
+					  qd_table_resources(table)[qd_table_groups(table)[k].first].agent),
+				  cases[i].scripts[k]);
+	}
+}
+
+static void refuses_resources_of_no_instance(void)
+{
+#define FARM "  a: {mode: farm, script: /a, previous_resources: [{s: {script: /s}}],\n      previous_on: "
+#define EXPECTED                                                                                             \
+	"groups.a.previous_on: expected a list of names or ids of `owners`, each once, and not all of them"
+	refuses(FARM "[1, 2, 5]}\n", "f:8:27: " EXPECTED ", found \"5\"");
+	refuses(FARM "[1, 1]}\n", "f:8:24: " EXPECTED ", found \"1\"");
+	refuses(FARM "[1, 2]}\n", "f:7:51: groups.a.previous_resources: expected as many entries as "
+				  "previous_on has (2), found 1");
+}
+
 static void after_a_farm_names_its_instances(void)
 {
 	static char text[TEXT_BYTES];
@@ -174,6 +214,8 @@ static const struct unit_test TESTS[] = {
 	{"instances count as groups, and their names as names", keeps_the_limits},
 	{"there is an instance for each owner, and relations follow", makes_an_instance_for_each_owner},
 	{"a farm is written as one group", is_written_as_one_group},
+	{"any node may keep previous resources, each its own", keeps_previous_resources},
+	{"previous_on and previous_resources must fit", refuses_resources_of_no_instance},
 	{"after a farm names all its instances, and is written as one name",
 	 after_a_farm_names_its_instances},
 	{"configurations without a farm keep their digest", other_groups_keep_their_digest},

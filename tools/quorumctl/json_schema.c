@@ -122,6 +122,11 @@ static json_t *described(json_t *type, const char *help, const char *expected)
 
 /* ------------------------------------------------ groups */
 
+static json_t *resources(void)
+{
+	return map_of(json_pack("{s:s}", "$ref", "#/definitions/resource"));
+}
+
 static json_t *group_type(enum qd_group_key k)
 {
 	const struct qd_group_key_rule *rule = qd_group_key(k);
@@ -137,8 +142,10 @@ static json_t *group_type(enum qd_group_key k)
 	}
 	if (k == QD_KEY_MODE)
 		return one_of(json_pack("[s,s]", "failover", "farm"));
-	if (k == QD_KEY_RESOURCES || k == QD_KEY_PREVIOUS_RESOURCES)
-		return map_of(json_pack("{s:s}", "$ref", "#/definitions/resource"));
+	if (k == QD_KEY_RESOURCES)
+		return resources();
+	if (k == QD_KEY_PREVIOUS_RESOURCES)
+		return either(resources(), list_of(resources(), QD_NODES_MAX));
 	if (k == QD_KEY_PARAMETERS || k == QD_KEY_ENVIRONMENT)
 		return map_of(either(scalar(), record(json_pack("{s:o}", "file", matching("^/")))));
 	if (k == QD_KEY_LIMITS || k == QD_KEY_ON_FAILURE)

@@ -5,6 +5,7 @@
 #include "api/render/why_store.h"
 
 #include "base/assert.h"
+#include "conf/groups.h"
 #include "os/loop.h"
 
 #include <stdarg.h>
@@ -400,11 +401,8 @@ bool qd_why_group_is_unchecked(const struct qd_control_groups *g, uint32_t i)
 /* The instance with the lowest id changes first. */
 bool qd_why_group_is_outdated(const struct qd_control_groups *g, uint32_t i)
 {
-	const struct qd_table_group *group = qd_control_group_definition(g, i), *first = group;
-	for (uint32_t k = i;
-	     k-- > 0 && group->farm != 0 && qd_control_group_definition(g, k)->farm == group->farm;)
-		first = qd_control_group_definition(g, k);
-	return group->first != first->first;
+	const struct qd_table_group *group = qd_control_group_definition(g, i);
+	return group->first != qd_conf_groups_current(qd_control_groups_table(g), group)->first;
 }
 
 static void explain_unheard(const struct about *a, enum qd_group_is is, uint32_t node)
@@ -460,7 +458,7 @@ bool qd_why_group(const struct qd_control_snapshot *s, const struct qd_control_g
 	else if (qd_why_group_is_outdated(g, i))
 		explain(&a,
 			"Group %s has the previous settings of its farm. If their change has stopped, "
-			"correct it or set it back with \"quorumctl resource set\".",
+			"repeat it, correct it or set it back with \"quorumctl resource set\".",
 			a.name);
 	if (qd_control_group_shown(g, i) == QD_GROUP_IS_PARTIAL)
 		explain_stopped(&a);

@@ -156,10 +156,10 @@ static bool check_all(struct qd_group_read *r, uint32_t *first)
 			ids[count++] = g->id;
 		else
 			last = i;
-		for (uint32_t k = 0; g->farm != 0 && k < g->count && !qd_group_enough(r); k++)
-			check_resource(r, g, &r->resources[g->first + k]);
-		for (uint32_t k = 0; k < r->farms[i].previous.count && !qd_group_enough(r); k++)
-			check_resource(r, g, &r->resources[r->farms[i].previous.first + k]);
+		/* With its previous resources, which stand before those of the next group. */
+		const uint32_t end = i + 1 < r->group_count ? g[1].first : r->resource_count;
+		for (uint32_t k = g->first; g->farm != 0 && k < end && !qd_group_enough(r); k++)
+			check_resource(r, g, &r->resources[k]);
 	}
 	if (first[r->group_count] > QD_GROUPS_MAX) {
 		char text[QD_CONF_MESSAGE_BYTES / 2];
@@ -199,8 +199,8 @@ static void put_instances(struct qd_group_read *r, uint32_t i, uint32_t at)
 		g->id = qd_group_id(name);
 		g->instance = id;
 		if (qd_set_has(r->farms[i].previous_on, id)) {
-			g->first = r->farms[i].previous.first;
-			g->count = r->farms[i].previous.count;
+			g->first = r->farms[i].previous[id].first;
+			g->count = r->farms[i].previous[id].count;
 		}
 		g->maintenance = qd_set_has(r->farms[i].maintenance, id) ? (uint8_t)id : 0;
 		g->maintenance_ends = qd_set_has(r->farms[i].maintenance_ends, id);

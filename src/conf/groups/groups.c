@@ -242,10 +242,10 @@ static bool is_map_of_names(struct qd_group_read *r, const char *path, const cha
 	return false;
 }
 
-static void read_resources(struct qd_group_read *r, const struct qd_group_map *group, enum qd_group_key of)
+static void read_resources(struct qd_group_read *r, const struct qd_group_map *group, enum qd_group_key of,
+			   const yaml_node_t *map)
 {
 	const uint32_t first = r->resource_count;
-	const yaml_node_t *map = group->values[of];
 	if (!is_map_of_names(r, group->path, qd_group_key(of)->key, map, QD_RESOURCES_MAX))
 		return;
 	for (const yaml_node_pair_t *p = map->data.mapping.pairs.start;
@@ -277,13 +277,42 @@ static void read_resources(struct qd_group_read *r, const struct qd_group_map *g
 	}
 }
 
+/* One map for all of `ids`, or a list with one for each. */
+static void read_previous_resources(struct qd_group_read *r, const struct qd_group_map *m,
+				    const struct qd_table_group *g, const uint32_t *ids, size_t count)
+{
+	const yaml_node_t *value = m->values[QD_KEY_PREVIOUS_RESOURCES];
+	const bool is_list = value->type == YAML_SEQUENCE_NODE;
+	struct qd_group_farm *farm = &r->farms[g - r->groups];
+	struct qd_table_group previous = *g;
+	if (is_list &&
+	    (qd_group_entry(r, value, count - 1) == NULL || qd_group_entry(r, value, count) != NULL)) {
+		qd_group_refuse(r, m, QD_KEY_PREVIOUS_RESOURCES, value,
+				"expected as many entries as previous_on has (%zu), found %td", count,
+				value->data.sequence.items.top - value->data.sequence.items.start);
+		return;
+	}
+	for (size_t i = 0; i < count && !qd_group_enough(r); i++) {
+		if (is_list || i == 0) {
+			previous.first = r->resource_count;
+			read_resources(r, m, QD_KEY_PREVIOUS_RESOURCES,
+				       is_list ? qd_group_entry(r, value, i) : value);
+			previous.count = r->resource_count - previous.first;
+			if (previous.count > 0)
+				qd_resource_needs(r, &previous);
+		}
+		farm->previous[ids[i]].first = previous.first;
+		farm->previous[ids[i]].count = previous.count;
+	}
+}
+
 static void read_previous(struct qd_group_read *r, const struct qd_group_map *m,
 			  const struct qd_table_group *g)
 {
 	const yaml_node_t *list = m->values[QD_KEY_PREVIOUS_ON];
 	const enum qd_group_key given = list != NULL ? QD_KEY_PREVIOUS_ON : QD_KEY_PREVIOUS_RESOURCES;
-	const uint64_t nodes = g->owners & r->conf->members;
 	struct qd_group_farm *farm = &r->farms[g - r->groups];
+	uint32_t ids[QD_NODES_MAX] = {0};
 	if (m->keys[given] == NULL)
 		return;
 	if (g->farm == 0 || list == NULL || m->keys[QD_KEY_PREVIOUS_RESOURCES] == NULL) {
@@ -295,16 +324,15 @@ static void read_previous(struct qd_group_read *r, const struct qd_group_map *m,
 		const yaml_node_t *at = qd_group_entry(r, list, i);
 		const char *text = at != NULL ? qd_conf_tree_scalar(at) : NULL;
 		const uint32_t id = text != NULL ? qd_conf_node_find(r->conf, text) : 0;
-		if (id == 0 || !qd_set_has(nodes, id) || id == qd_set_first(nodes)) {
+		const uint64_t unlisted = g->owners & r->conf->members & ~farm->previous_on;
+		if (id == 0 || !qd_set_has(unlisted, id) || unlisted == qd_set_of(id)) {
 			qd_group_refuse_value(r, m, QD_KEY_PREVIOUS_ON, at != NULL ? at : list);
 			return;
 		}
 		farm->previous_on |= qd_set_of(id);
+		ids[i] = id;
 	}
-	farm->previous = *g;
-	farm->previous.first = r->resource_count;
-	read_resources(r, m, QD_KEY_PREVIOUS_RESOURCES);
-	farm->previous.count = r->resource_count - farm->previous.first;
+	read_previous_resources(r, m, g, ids, qd_set_count(farm->previous_on));
 }
 
 /* False: another group has the name, or the number that follows from it. */
@@ -377,7 +405,7 @@ static void read_group(struct qd_group_read *r, const yaml_node_t *key, const ya
 	read_failover(r, &m, g);
 	if (m.keys[QD_KEY_RESOURCES] != NULL) {
 		refuse_beside(r, &m);
-		read_resources(r, &m, QD_KEY_RESOURCES);
+		read_resources(r, &m, QD_KEY_RESOURCES, m.values[QD_KEY_RESOURCES]);
 	} else {
 		qd_resource_read(r, &m, name, g->line);
 	}
@@ -386,6 +414,14 @@ static void read_group(struct qd_group_read *r, const yaml_node_t *key, const ya
 }
 
 /* ------------------------------------------------ all groups */
+
+static size_t count_previous(const struct qd_group_read *r, const yaml_node_t *value)
+{
+	size_t count = qd_group_map_size(value);
+	for (size_t i = 0; qd_group_entry(r, value, i) != NULL; i++)
+		count += qd_group_map_size(qd_group_entry(r, value, i));
+	return count;
+}
 
 /* As many as there can be, with what is refused. */
 static size_t count_resources(const struct qd_group_read *r, const yaml_node_t *groups)
@@ -403,7 +439,7 @@ static size_t count_resources(const struct qd_group_read *r, const yaml_node_t *
 			if (key != NULL && strcmp(key, "resources") == 0 && size > most)
 				most = size;
 			if (key != NULL && strcmp(key, "previous_resources") == 0)
-				count += size < QD_RESOURCES_MAX ? size : QD_RESOURCES_MAX;
+				count += count_previous(r, yaml_document_get_node(r->document, pair->value));
 		}
 		count += most < QD_RESOURCES_MAX ? most : QD_RESOURCES_MAX;
 	}
@@ -442,11 +478,8 @@ static bool read_all(struct qd_group_read *r, const yaml_node_t *groups)
 	     p < groups->data.mapping.pairs.top && !qd_group_enough(r); p++)
 		read_group(r, yaml_document_get_node(r->document, p->key),
 			   yaml_document_get_node(r->document, p->value));
-	for (uint32_t i = 0; i < r->group_count && !qd_group_enough(r); i++) {
+	for (uint32_t i = 0; i < r->group_count && !qd_group_enough(r); i++)
 		qd_resource_needs(r, &r->groups[i]);
-		if (r->farms[i].previous.count > 0)
-			qd_resource_needs(r, &r->farms[i].previous);
-	}
 	if (r->tree->messages->count == before)
 		qd_relations_read(r, groups);
 	if (r->tree->messages->count == before && !r->too_long && !r->no_memory)

@@ -20,7 +20,9 @@ struct qd_group_farm {
 	uint64_t maintenance; /* nodes on which it is in maintenance */
 	uint64_t maintenance_ends;
 	uint64_t previous_on;
-	struct qd_table_group previous; /* as the farm, with previous_resources */
+	struct {
+		uint32_t first, count;
+	} previous[QD_NODES_MAX + 1]; /* their resources, by node */
 };
 
 /* The table on its way. */

@@ -74,6 +74,18 @@ void qd_conf_groups_sign(struct qd_table *table, const struct qd_conf *conf)
 	(void)snprintf(table->state_dir, sizeof table->state_dir, "%s", conf->state_dir);
 }
 
+/* `resources` stand before `previous_resources` in the table. */
+const struct qd_table_group *qd_conf_groups_current(const struct qd_table *groups,
+						    const struct qd_table_group *g)
+{
+	for (uint32_t i = groups->group_count; g->farm != 0 && i-- > 0;) {
+		const struct qd_table_group *other = &qd_table_groups(groups)[i];
+		if (other->farm == g->farm && other->first <= g->first)
+			g = other;
+	}
+	return g;
+}
+
 void qd_conf_groups_path(const struct qd_table *groups, uint32_t i, char to[QD_GROUP_PATH_MAX])
 {
 	const struct qd_table_group *g = qd_table_groups(groups);

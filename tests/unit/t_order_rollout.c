@@ -1,0 +1,152 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The steps in which a farm changes, from every mixture of versions and failures. */
+#include "unit.h"
+
+#include "conf/groups.h"
+#include "order/draft.h"
+
+#include <string.h>
+
+enum { NODES = 4, VERSIONS = 3, MIXTURES = 81 /* VERSIONS to the power of NODES */, TEXT_BYTES = 2048 };
+
+static const char *const INSTANCES[NODES] = {"web@a", "web@b", "web@c", "web@d"};
+
+struct farm {
+	char text[TEXT_BYTES];
+	char versions[NODES + 1]; /* the instance's script is "/" and this */
+	uint32_t failed;	  /* a bit for each instance */
+};
+
+static void take_text(struct farm *f, const char *text)
+{
+	static struct qd_conf conf;
+	static struct qd_conf_messages messages;
+	const struct qd_conf_text whole = {"f", text, strlen(text)};
+	struct qd_table *t = NULL;
+	if (!UNIT_OK(qd_conf_parse_agreed(&whole, &conf, &messages) == 0 &&
+		     qd_conf_groups(&whole, &conf, &t, &messages) == 0))
+		return;
+	for (size_t i = 0; i < NODES; i++)
+		f->versions[i] =
+			qd_table_text(t, qd_table_resources(t)[qd_table_groups(t)[i].first].agent)[1];
+	(void)snprintf(f->text, sizeof(f->text), "%s", text);
+	free(t);
+}
+
+static struct farm farm_of(const char versions[NODES], uint32_t failed)
+{
+	struct farm f = {.failed = failed};
+	char text[TEXT_BYTES];
+	(void)snprintf(text, sizeof(text),
+		       "cluster: demo\nnodes:\n"
+		       "  a: {id: 1, addresses: [10.0.0.1]}\n  b: {id: 2, addresses: [10.0.0.2]}\n"
+		       "  c: {id: 3, addresses: [10.0.0.3]}\n  d: {id: 4, addresses: [10.0.0.4]}\n"
+		       "groups:\n  web:\n    mode: farm\n    script: /%c\n    previous_on: [a, 3, d]\n"
+		       "    previous_resources:\n"
+		       "    - web: {script: /%c}\n    - web: {script: /%c}\n    - web: {script: /%c}\n",
+		       versions[1], versions[0], versions[2], versions[3]);
+	take_text(&f, text);
+	return f;
+}
+
+/* A step of "resource set", which is put in force unless it is refused. The caller frees it. */
+static struct qd_draft *step(struct farm *f, const char *script, const struct qd_draft *before)
+{
+	struct qd_draft *d = calloc(1, sizeof(*d));
+	json_t *shown = json_array();
+	if (d == NULL)
+		abort();
+	for (size_t i = 0; i < NODES; i++) {
+		const bool has_failed = (f->failed >> i & 1) != 0;
+		json_t *one = json_pack("{s:s,s:s,s:s?}", "name", INSTANCES[i], "state",
+					has_failed ? "failed" : "online", "node",
+					has_failed ? NULL : INSTANCES[i] + strlen("web@"));
+		UNIT_EQUAL(json_array_append_new(shown, one), 0);
+	}
+	d->verb = QD_VERB_RESOURCE_SET;
+	d->name = "web";
+	d->body = json_pack("{s:s,s:{s:s}}", "resource", "web", "settings", "script", script);
+	d->shown = shown;
+	d->rolls = true;
+	d->continued = before != NULL ? before->rolling : NULL;
+	if (qd_draft_make(d, f->text, strlen(f->text)))
+		take_text(f, d->splice.text);
+	json_decref(d->body);
+	json_decref(shown);
+	return d;
+}
+
+static bool awaits(const struct qd_draft *d, size_t instance)
+{
+	for (size_t i = 0; i < json_array_size(d->awaited); i++)
+		if (strcmp(qd_text_at(json_array_get(d->awaited, i), "name"), INSTANCES[instance]) == 0)
+			return true;
+	return false;
+}
+
+/* An instance that a step waits for comes back. */
+static void roll_out(struct farm f)
+{
+	struct qd_draft *d = NULL;
+	for (size_t steps = 0; steps <= NODES && (d == NULL || json_array_size(d->rolling) > 0); steps++) {
+		const struct farm was = f;
+		struct qd_draft *next = step(&f, "/2", d);
+		uint32_t interrupted = 0;
+		qd_draft_free(d);
+		d = next;
+		UNIT_EQUAL(d->result, QD_RESULT_DONE);
+		for (size_t i = 0; i < NODES; i++) {
+			const bool changes = f.versions[i] != was.versions[i];
+			UNIT_OK(!changes || (f.versions[i] == '2' && awaits(d, i)));
+			interrupted += changes && (was.failed >> i & 1) == 0 ? 1 : 0;
+			f.failed &= awaits(d, i) ? ~(1U << i) : ~0U;
+		}
+		UNIT_OK(interrupted <= (was.failed == 0 ? 1 : 0));
+	}
+	qd_draft_free(d);
+	UNIT_TEXT(f.versions, "2222");
+	UNIT_OK(strstr(f.text, "previous") == NULL);
+}
+
+static void one_instance_at_a_time(void)
+{
+	static const uint32_t failures[] = {0, 1, 2, 8, 6, 14, 15};
+	for (uint32_t mixture = 0; mixture < MIXTURES; mixture++) {
+		char versions[NODES + 1] = "";
+		for (uint32_t i = 0, rest = mixture; i < NODES; i++, rest /= VERSIONS)
+			versions[i] = (char)('0' + rest % VERSIONS);
+		for (size_t i = 0; i < UNIT_COUNT(failures); i++) {
+			unit_case("versions %s, failed %x", versions, failures[i]);
+			roll_out(farm_of(versions, failures[i]));
+		}
+	}
+}
+
+static void one_order_at_a_time(void)
+{
+	static const char *const scripts[] = {"/1", "/2"}; /* repeated, corrected */
+	for (size_t i = 0; i < UNIT_COUNT(scripts); i++) {
+		struct farm f = farm_of("0000", 0);
+		struct qd_draft *first = step(&f, "/1", NULL), *second = step(&f, scripts[i], NULL);
+		struct qd_draft *of_first = step(&f, "/1", first), *of_second = step(&f, scripts[i], second);
+		unit_case("%s", scripts[i]);
+		UNIT_TEXT(f.versions, i == 0 ? "1100" : "2200");
+		UNIT_TEXT(i == 0 ? of_second->why : of_first->why,
+			  "web was changed by another order meanwhile, so this one stops");
+		qd_draft_free(first);
+		qd_draft_free(second);
+		qd_draft_free(of_first);
+		qd_draft_free(of_second);
+	}
+}
+
+static const struct unit_test TESTS[] = {
+	{"a step restarts one running instance at most, and none while another has failed",
+	 one_instance_at_a_time},
+	{"of two orders for one farm, only one goes on", one_order_at_a_time},
+};
+
+int main(void)
+{
+	return unit_run("t_order_rollout", TESTS, UNIT_COUNT(TESTS));
+}
