@@ -340,9 +340,10 @@ static json_t *print_maintenance(const struct qd_job *j)
 			node_of(j), only);
 	if (only != NULL && count == 0)
 		return json_sprintf(j->verb == QD_VERB_MAINTENANCE_OFF ? "%s is not in maintenance on %s"
-				    : is_maintained(j)		       ? "%s is in maintenance on %s already"
-						       : "nothing is changed: %s does not run on %s",
+								       : "%s is in maintenance on %s already",
 				    only, node_of(j));
+	if (has(j, "is_off") && count > 0)
+		return json_sprintf("%u group%s no longer in maintenance on %s", count, are, node_of(j));
 	if (j->verb == QD_VERB_MAINTENANCE_OFF)
 		return count == 0 ? json_sprintf("nothing is in maintenance on %s", node_of(j))
 				  : json_sprintf("%u group%s supervised again on %s", count, are, node_of(j));
@@ -382,14 +383,23 @@ static void take_maintenance(struct qd_job *j, json_t *document)
 		if (++j->waits < MAINTENANCE_TRIES)
 			return;
 		j->is_on_record = false;
-		fail(j, QD_RESULT_FAILED, "%s has not confirmed yet%s", node_of(j),
-		     j->ending ? " that it supervises its groups again, so no other node starts them. Start "
-				 "quorumd there and repeat this command; if that machine is powered off, add "
-				 "--is-off"
-			       : ": do not stop quorumd there until \"quorumctl group list\" shows its "
-				 "groups in maintenance");
+		if (j->ending)
+			fail(j, QD_RESULT_FAILED,
+			     "%s has not confirmed yet that it supervises its groups again, so no other node "
+			     "starts them. Start quorumd there and repeat this command; if that machine is "
+			     "powered off, run \"quorumctl maintenance off %s --is-off\"",
+			     node_of(j), node_of(j));
+		else
+			fail(j, QD_RESULT_FAILED,
+			     "%s has not confirmed yet: do not stop quorumd there until \"quorumctl group "
+			     "list\" shows its groups in maintenance",
+			     node_of(j));
 	} else if (j->ending) {
 		draft_step(j, false);
+	} else if (json_is_string(json_object_get(j->body, "group")) && j->draft->count == 0 &&
+		   !is_maintained(j)) {
+		fail(j, QD_RESULT_FAILED, "nothing is changed: %s does not run on %s",
+		     qd_text_at(j->body, "group"), node_of(j));
 	} else {
 		const char *stuck = leftover(j, "stuck");
 		print_unfinished(j, json_object_get(document, "groups"));

@@ -183,11 +183,12 @@ static bool is_thwarted(struct qd_watch *w, const json_t *group)
 	return json_array_size(w->complaints) > 0;
 }
 
-/* As after a reboot in maintenance: no start would ever be seen. */
+/* As after a reboot in maintenance, or a restart that it has interrupted: no start would ever be seen. */
 static bool stays_down(const struct qd_watch *w, const json_t *group)
 {
 	return w->verb == QD_VERB_GROUP_START && is(group, "left_alone") &&
-	       has_text(group, "state", "offline pending");
+	       (has_text(group, "state", "offline pending") ||
+		(has_text(group, "state", "online pending") && !is_starting(group)));
 }
 
 static void report(struct qd_watch *w, const json_t *group)

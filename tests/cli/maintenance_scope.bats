@@ -53,7 +53,7 @@ maintained() {
   [ "$(maintained)" = web ]
   run -0 ctl 3 maintenance on --group web
   [[ $output == *'web is in maintenance on beta already'* ]]
-  run -0 ctl 3 maintenance on alpha --group mail
+  run -1 ctl 3 maintenance on alpha --group mail
   [[ $output == *'mail does not run on alpha'* ]]
   rm "$T/runs.web.web.beta" "$T/runs.mail.mail.beta"
   tgt_wait 30 test -e "$T/runs.mail.mail.beta"
@@ -143,5 +143,9 @@ has_status_line() {
   [[ $output == *'in maintenance on beta, which is not a member: it may run there'* ]]
   ctl 3 config apply "$T/ending" --yes
   tgt_wait 30 has_status_line 3 'Start quorumd there, and run'
-  ctl 3 maintenance off beta --is-off
+  ctl 3 maintenance on --group db
+  run -1 ctl 3 maintenance off --all
+  [[ $output == *'run "quorumctl maintenance off beta --is-off"'*'1 group is supervised again on alpha'* ]]
+  run -0 ctl 3 maintenance off beta --is-off
+  [ "$output" = '1 group is no longer in maintenance on beta' ]
 }

@@ -53,6 +53,18 @@ static void a_drain_ends(void)
 	qd_watch_free(&w);
 }
 
+static void a_maintenance_holds_a_start(void)
+{
+	struct qd_watch w = {.verb = QD_VERB_GROUP_START, .name = "db"};
+	json_t *groups = json_pack("[{s:s,s:s,s:s,s:s,s:b,s:b,s:[{s:s}]}]", "name", "db", "state",
+				   "online pending", "maintenance", "alpha", "wanted", "online", "pending",
+				   true, "left_alone", true, "resources", "state", "offline");
+	UNIT_OK(qd_watch_take(&w, groups));
+	UNIT_EQUAL(w.result, QD_RESULT_FAILED);
+	json_decref(groups);
+	qd_watch_free(&w);
+}
+
 static json_t *web_on(const char *node, int token)
 {
 	return json_pack("[{s:s,s:s,s:s,s:s,s:b,s:i}]", "name", "web", "state", "online", "node", node,
@@ -77,6 +89,7 @@ static const struct unit_test TESTS[] = {
 	{"a move that ends elsewhere without a failure points to other orders", a_move_is_overtaken},
 	{"a drain waits for a long start, and a minute for a group in which nothing starts", a_drain_ends},
 	{"an order ends with the reason after a minute in which a resource only waits", a_wait_ends_it},
+	{"a start that a maintenance holds fails at once", a_maintenance_holds_a_start},
 	{"a start may take as long as it needs, also after a wait", a_long_start_does_not},
 };
 

@@ -27,19 +27,22 @@ static int order_node(enum qd_verb verb, const char *node, const struct scope *s
 		json_pack("{s:o*,s:s*}", "is_off", s->is_off ? json_true() : NULL, "group", s->group));
 }
 
-/* On each node that runs one of the groups, or has one in maintenance. */
+/* On each node that runs one of the groups, or has one in maintenance. A node that cannot end its maintenance does not keep
+ * the others in theirs. */
 static int order_their_nodes(enum qd_verb verb, const json_t *groups, const struct scope *s)
 {
 	const char *key = verb == QD_VERB_MAINTENANCE_ON ? "node" : "maintenance";
 	const char *what = s->group != NULL ? s->group : "no group";
 	json_t *done = json_object();
 	int status = 0;
-	for (size_t i = 0; status == 0 && i < json_array_size(groups); i++) {
+	for (size_t i = 0; (status == 0 || verb == QD_VERB_MAINTENANCE_OFF) && i < json_array_size(groups);
+	     i++) {
 		const char *node = qd_text_at(json_array_get(groups, i), key);
 		if (node[0] == '\0' || json_object_get(done, node) != NULL)
 			continue;
 		(void)json_object_set_new(done, node, json_true()); /* else that node gets the order again */
-		status = order_node(verb, node, s);
+		const int own = order_node(verb, node, s);
+		status = status != 0 ? status : own;
 	}
 	const bool found = json_object_size(done) > 0;
 	json_decref(done);

@@ -174,7 +174,7 @@ static const struct qd_ctl_command commands[] = {
 	 "Remove a node from the configuration. Stop quorumd there first, so that it hands over its "
 	 "vote.\n\n" EDIT_HELP},
 	{"restart", qd_ctl_node_restart_run, "[NODE] [--json] [--socket PATH]",
-	 "Restart quorumd on a node (default: this one), as after an upgrade. Its groups keep running.\n"
+	 "Restart quorumd on this or another node, as after an upgrade. Its groups keep running.\n"
 	 "Waits until the node is a member again, and checks that no group was disturbed.\n\n"
 	 "  --json         the node and its new version as JSON\n" QD_CTL_SOCKET_HELP
 	 "\nExit status: 0 done, 1 refused or trouble, 2 no quorum, 66 no such node, 77 only for root.\n"},

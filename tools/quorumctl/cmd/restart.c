@@ -14,7 +14,7 @@ static int print_dependents(const struct qd_groups_ask *a, const json_t *base)
 	const json_t *groups = json_object_get(all, "groups");
 	for (size_t i = 0; i < json_array_size(groups) && qd_prop_is(base, "state", "online"); i++) {
 		const json_t *g = json_array_get(groups, i), *after = json_object_get(g, "after");
-		if (!json_is_string(json_object_get(g, "node")) ||
+		if (!json_is_string(json_object_get(g, "node")) || qd_prop_true(g, "left_alone") ||
 		    (qd_shown_farm(base) != NULL && !qd_prop_is(g, "node", qd_prop_text(base, "node"))))
 			continue;
 		for (size_t k = 0; k < json_array_size(after); k++)
