@@ -10,7 +10,7 @@
 
 #define HEAD                                                                                                 \
 	"cluster: d\nnodes:\n  a: {id: 1, addresses: [fd00::1]}\n  b: {id: 2, addresses: "                   \
-	"[fd00::2]}\ngroups:"
+	"[fd00::2]}\n  c: {id: 3, addresses: [fd00::3]}\ngroups:"
 
 static char given[sizeof(HEAD) + (1 << 16)];
 static char anew[QD_CLUSTER_CONF_BYTES_MAX];

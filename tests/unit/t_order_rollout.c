@@ -23,8 +23,9 @@ static void take_text(struct farm *f, const char *text)
 	static struct qd_conf_messages messages;
 	const struct qd_conf_text whole = {"f", text, strlen(text)};
 	struct qd_table *t = NULL;
-	if (!UNIT_OK(qd_conf_parse_agreed(&whole, &conf, &messages) == 0 &&
-		     qd_conf_groups(&whole, &conf, &t, &messages) == 0))
+	UNIT_EQUAL(qd_conf_parse_agreed(&whole, &conf, &messages), 0);
+	UNIT_EQUAL(qd_conf_groups(&whole, &conf, &t, &messages), 0);
+	if (t == NULL)
 		return;
 	for (size_t i = 0; i < NODES; i++)
 		f->versions[i] =

@@ -277,13 +277,15 @@ static void read_resources(struct qd_group_read *r, const struct qd_group_map *g
 	}
 }
 
-/* One map for all of `ids`, or a list with one for each. */
+/* One map for all nodes of previous_on, or a list with one for each. `places` in that list are by node. They are read in
+ * the order of the ids, so that the order in the text does not change the digest. */
 static void read_previous_resources(struct qd_group_read *r, const struct qd_group_map *m,
-				    const struct qd_table_group *g, const uint32_t *ids, size_t count)
+				    const struct qd_table_group *g, const size_t *places)
 {
 	const yaml_node_t *value = m->values[QD_KEY_PREVIOUS_RESOURCES];
 	const bool is_list = value->type == YAML_SEQUENCE_NODE;
 	struct qd_group_farm *farm = &r->farms[g - r->groups];
+	const size_t count = qd_set_count(farm->previous_on);
 	struct qd_table_group previous = *g;
 	if (is_list &&
 	    (qd_group_entry(r, value, count - 1) == NULL || qd_group_entry(r, value, count) != NULL)) {
@@ -292,17 +294,18 @@ static void read_previous_resources(struct qd_group_read *r, const struct qd_gro
 				value->data.sequence.items.top - value->data.sequence.items.start);
 		return;
 	}
-	for (size_t i = 0; i < count && !qd_group_enough(r); i++) {
-		if (is_list || i == 0) {
+	for (uint32_t id = qd_set_first(farm->previous_on); id != 0;
+	     id = qd_set_next(farm->previous_on, id)) {
+		if (is_list || id == qd_set_first(farm->previous_on)) {
 			previous.first = r->resource_count;
 			read_resources(r, m, QD_KEY_PREVIOUS_RESOURCES,
-				       is_list ? qd_group_entry(r, value, i) : value);
+				       is_list ? qd_group_entry(r, value, places[id]) : value);
 			previous.count = r->resource_count - previous.first;
 			if (previous.count > 0)
 				qd_resource_needs(r, &previous);
 		}
-		farm->previous[ids[i]].first = previous.first;
-		farm->previous[ids[i]].count = previous.count;
+		farm->previous[id].first = previous.first;
+		farm->previous[id].count = previous.count;
 	}
 }
 
@@ -312,7 +315,7 @@ static void read_previous(struct qd_group_read *r, const struct qd_group_map *m,
 	const yaml_node_t *list = m->values[QD_KEY_PREVIOUS_ON];
 	const enum qd_group_key given = list != NULL ? QD_KEY_PREVIOUS_ON : QD_KEY_PREVIOUS_RESOURCES;
 	struct qd_group_farm *farm = &r->farms[g - r->groups];
-	uint32_t ids[QD_NODES_MAX] = {0};
+	size_t places[QD_NODES_MAX + 1] = {0};
 	if (m->keys[given] == NULL)
 		return;
 	if (g->farm == 0 || list == NULL || m->keys[QD_KEY_PREVIOUS_RESOURCES] == NULL) {
@@ -330,9 +333,9 @@ static void read_previous(struct qd_group_read *r, const struct qd_group_map *m,
 			return;
 		}
 		farm->previous_on |= qd_set_of(id);
-		ids[i] = id;
+		places[id] = i;
 	}
-	read_previous_resources(r, m, g, ids, qd_set_count(farm->previous_on));
+	read_previous_resources(r, m, g, places);
 }
 
 /* False: another group has the name, or the number that follows from it. */
