@@ -88,7 +88,7 @@ bool qd_draft_wanted(struct qd_draft *d)
 	/* The only resource of its group, and not stopped alone: the group is meant. */
 	d->resource = d->group->count == 1 && all[0].rule.off == 0 ? NULL : name;
 	if (d->resource != NULL)
-		return set_resource(d, i);
+		return qd_draft_need_no_rollout(d, d->name) && set_resource(d, i);
 	if (d->group->with_cluster != 0 && d->verb == QD_VERB_GROUP_STOP) /* it stays so at a cluster start */
 		return qd_draft_set_text(d, QD_PATH("groups", d->name, "wanted"), "offline");
 	return set_wanted(d, QD_PATH("groups", d->name, "wanted"), d->group->wanted != 0);
@@ -180,7 +180,9 @@ bool qd_draft_owners(struct qd_draft *d)
 				       QD_OWNERS_MAX, first.count);
 	const uint8_t *list = preferred != NULL ? first.list : d->group->preferred;
 	const uint64_t owners = possible == NULL ? d->group->owners : all.set != 0 ? all.set : qd_set_all();
-	return check_owners(d, list, owners) && (owners == d->group->owners || set_ids(d, "owners", &all)) &&
+	return check_owners(d, list, owners) &&
+	       (owners == d->group->owners ||
+		(qd_draft_need_no_rollout(d, d->name) && set_ids(d, "owners", &all))) &&
 	       (memcmp(list, d->group->preferred, QD_OWNERS_MAX) == 0 ||
 		set_ids(d, "preferred_owners", &first));
 }
@@ -255,6 +257,10 @@ bool qd_draft_forget_owner(struct qd_draft *d)
 					       "the node has groups in maintenance: run \"quorumctl "
 					       "maintenance off %s\" first",
 					       d->conf.nodes[d->node].name);
+	for (uint32_t i = 0; i < d->groups->group_count; i++)
+		if (group_at(d, i)->instance == d->node &&
+		    !qd_draft_need_no_rollout(d, key_of(d, group_at(d, i))))
+			return false;
 	for (uint32_t i = 0; i < d->groups->group_count; i = next_entry(d, i))
 		if (group_at(d, i)->owners == qd_set_of(d->node))
 			return qd_draft_refuse(d, QD_RESULT_REFUSED,

@@ -117,14 +117,12 @@ static bool has_node(const json_t *shown)
 	return json_is_string(json_object_get(shown, "node"));
 }
 
-/* It has failed, or is between a stop and a start. On a paused node nothing would start it. */
-static bool is_down(const struct qd_draft *d, const struct qd_table_group *instance)
+/* It has failed, or is between a stop and a start. */
+static bool is_down(const json_t *shown)
 {
-	const json_t *shown = shown_of(d, instance);
 	const char *state = qd_text_at(shown, "state");
 	const bool is_between = !has_node(shown) && json_is_true(json_object_get(shown, "pending"));
-	return (is_between || strcmp(state, "failed") == 0 || strcmp(state, "stuck") == 0) &&
-	       !d->fresh.nodes[instance->instance].paused;
+	return is_between || strcmp(state, "failed") == 0 || strcmp(state, "stuck") == 0;
 }
 
 /* The instance with the highest value is missed least: it is not online, or has failed last. */
@@ -141,36 +139,57 @@ static int64_t frailty(const json_t *shown)
 	return strcmp(qd_text_at(shown, "state"), "online") == 0 ? newest : INT64_MAX;
 }
 
-/* Sets of nodes. An instance that cannot start now is in none: it changes at once. */
+/* A farm's instances, as sets of nodes. */
 struct survey {
-	uint64_t running;  /* and to be restarted */
-	uint64_t down;	   /* and to be started with the change */
-	uint64_t done;	   /* they have the change already, and should run */
-	uint32_t frailest; /* of `running` */
+	uint64_t running;  /* the change restarts them */
+	uint64_t down;	   /* it starts them: they have failed, or are new */
+	uint64_t absent;   /* it concerns them, but they cannot start now */
+	uint64_t done;	   /* they have it already, and should run */
+	uint64_t frailest; /* one of `running` */
+	int64_t frailty;
 };
+
+/* A whole text that has `previous_on` is a step already. */
+static bool is_as_written(const struct qd_draft *d, const char *farm)
+{
+	return d->verb == QD_VERB_CONFIG_APPLY && held_nodes(&d->splice, farm) != NULL;
+}
 
 static struct survey survey(const struct qd_draft *d, const struct qd_table_group *first)
 {
 	const struct qd_table_group *current = qd_conf_groups_current(d->fresh_groups, first);
+	const bool as_written = is_as_written(d, qd_table_key(d->fresh_groups, first));
 	struct survey s = {0};
-	int64_t highest = -1;
 	for (const struct qd_table_group *g = first; g < end_of(d->fresh_groups, first); g++) {
 		const json_t *shown = shown_of(d, g);
-		if (!has_node(shown) && !is_down(d, g))
-			continue;
-		if (!restarts(d, g, current)) {
-			s.done |= g->maintenance == 0 ? qd_set_of(g->instance) : 0;
-		} else if (is_down(d, g)) {
-			s.down |= qd_set_of(g->instance);
-		} else {
-			s.running |= qd_set_of(g->instance);
-			if (frailty(shown) > highest) {
-				highest = frailty(shown);
-				s.frailest = g->instance;
-			}
+		const uint64_t node = qd_set_of(g->instance);
+		const bool is_new = qd_table_find(d->groups, g->id) == NULL;
+		if (!is_new && !restarts(d, g, as_written ? g : current))
+			s.done |= g->maintenance == 0 && (has_node(shown) || is_down(shown)) ? node : 0;
+		else if (is_new || is_down(shown))
+			s.down |= node;
+		else if (!has_node(shown))
+			s.absent |= node;
+		else
+			s.running |= node;
+		if ((s.running & node) != 0 && (s.frailest == 0 || frailty(shown) > s.frailty)) {
+			s.frailest = node;
+			s.frailty = frailty(shown);
 		}
 	}
 	return s;
+}
+
+/* The first instance of the next farm that has something to restart. `before` NULL: of the first. NULL: there is none. */
+static const struct qd_table_group *next_farm(const struct qd_draft *d, const struct qd_table_group *before)
+{
+	const struct qd_table *t = d->fresh_groups;
+	for (const struct qd_table_group *first = before != NULL ? end_of(t, before) : qd_table_groups(t);
+	     first < qd_table_groups(t) + t->group_count; first = end_of(t, first))
+		for (const struct qd_table_group *g = first; first->farm != 0 && g < end_of(t, first); g++)
+			if (restarts(d, g, g))
+				return first;
+	return NULL;
 }
 
 /* ------------------------------------------------ steps */
@@ -186,40 +205,78 @@ static bool await(struct qd_draft *d, const char *farm, uint64_t nodes, bool is_
 	return true;
 }
 
-/* One running instance restarts, and only after those that are down are back, and those that are done have been
- * seen to work. A whole text that has `previous_on` is taken as it is written. */
-static bool step(struct qd_draft *d, const struct qd_splice *in_force, const struct qd_table_group *first)
+/* Those that do not serve, so that the change takes nothing from them. */
+static uint64_t ailing(const struct survey *s)
+{
+	return s->down == 0 && s->frailty == INT64_MAX ? s->frailest : s->down;
+}
+
+/* An earlier order has given them the change, and this one has not seen them work. */
+static uint64_t unproven(const struct qd_draft *d, const struct survey *s)
+{
+	return d->continued == NULL && (s->running & ~ailing(s)) != 0 ? s->done : 0;
+}
+
+/* What the farms of a step have in common, because one may run after another. */
+struct turn {
+	uint64_t nodes; /* with ailing instances, or else the one whose instances restart */
+	bool waits;	/* for ailing or unproven instances */
+};
+
+static struct turn choose_turn(const struct qd_draft *d)
+{
+	struct survey frailest = {0};
+	struct turn t = {0};
+	for (const struct qd_table_group *g = next_farm(d, NULL); g != NULL; g = next_farm(d, g)) {
+		const struct survey s = survey(d, g);
+		t.nodes |= ailing(&s);
+		t.waits = t.waits || (ailing(&s) | unproven(d, &s)) != 0;
+		if (frailest.frailest == 0 || s.frailty > frailest.frailty)
+			frailest = s;
+	}
+	t.nodes = t.nodes != 0 ? t.nodes : frailest.frailest;
+	return t;
+}
+
+/* The instances that change in this step. A farm cannot wait as a whole: `resources` needs one instance. */
+static uint64_t choose_instances(const struct survey *s, struct turn t)
+{
+	const uint64_t due = s->running & t.nodes;
+	if (ailing(s) != 0 || (s->done != 0 && (t.waits || due == 0)))
+		return ailing(s);
+	return due != 0 ? qd_set_of(qd_set_first(due)) : s->frailest;
+}
+
+static bool step(struct qd_draft *d, const struct qd_splice *in_force, const struct qd_table_group *first,
+		 struct turn t)
 {
 	const char *farm = qd_table_key(d->fresh_groups, first);
-	uint32_t changed = 0, interrupted = 0;
-	for (const struct qd_table_group *g = first; g < end_of(d->fresh_groups, first); g++) {
-		changed += restarts(d, g, g) ? 1 : 0;
-		interrupted += restarts(d, g, g) && has_node(shown_of(d, g)) ? 1 : 0;
-	}
-	if (changed == 0)
-		return true;
-	if (d->verb == QD_VERB_CONFIG_APPLY && held_nodes(&d->splice, farm) != NULL)
-		return interrupted <= 1 ||
-		       qd_draft_refuse(d, QD_RESULT_FAILED,
+	const struct survey s = survey(d, first);
+	if (is_as_written(d, farm) && qd_set_count(s.running) > 1)
+		return qd_draft_refuse(d, QD_RESULT_FAILED,
 				       "groups.%s: %u instances would restart together; remove " ON
 				       " and " RESOURCES " from the text, and they restart in turn",
-				       farm, interrupted);
-	const struct survey s = survey(d, first);
-	const uint64_t unproven = d->continued == NULL && s.running != 0 ? s.done : 0;
-	const uint64_t next = (s.down | unproven) != 0 || s.running == 0 ? s.down : qd_set_of(s.frailest);
-	const uint64_t held = s.running & ~next;
-	return await(d, farm, next, true) && await(d, farm, unproven, false) && release_all(d, farm) &&
-	       (held == 0 || hold(d, in_force, farm, held));
+				       farm, qd_set_count(s.running));
+	if (is_as_written(d, farm))
+		return await(d, farm, s.down | s.running, true);
+	const uint64_t next = choose_instances(&s, t), held = s.running & ~next;
+	return await(d, farm, next, true) && await(d, farm, unproven(d, &s), false) && release_all(d, farm) &&
+	       (held == 0 || hold(d, in_force, farm, held | s.absent));
 }
 
 bool qd_draft_changes_farm(const struct qd_draft *d)
 {
-	const struct qd_table *t = d->fresh_groups;
-	for (uint32_t i = 0; d->changed && i < t->group_count; i++)
-		if (qd_table_groups(t)[i].farm != 0 &&
-		    restarts(d, &qd_table_groups(t)[i], &qd_table_groups(t)[i]))
-			return true;
-	return false;
+	return d->changed && next_farm(d, NULL) != NULL;
+}
+
+bool qd_draft_need_no_rollout(struct qd_draft *d, const char *group)
+{
+	return held_nodes(&d->splice, group) == NULL ||
+	       qd_draft_refuse(d, QD_RESULT_FAILED,
+			       "%s is half changed: first finish that change or set it back, with "
+			       "\"quorumctl resource set\" or \"quorumctl config edit\"; see " ON
+			       " in quorumd-groups(7)",
+			       group);
 }
 
 bool qd_draft_rollout_step(struct qd_draft *d, const char *text, size_t len_bytes)
@@ -229,10 +286,9 @@ bool qd_draft_rollout_step(struct qd_draft *d, const char *text, size_t len_byte
 	d->splice = (struct qd_splice){0}; /* a whole text has had no outline */
 	good = qd_splice_open(&d->splice, whole.text, whole.outline.len_bytes) && good;
 	good = good || qd_draft_refuse(d, QD_RESULT_FAILED, "out of memory");
-	const struct qd_table_group *end = qd_table_groups(d->fresh_groups) + d->fresh_groups->group_count;
-	for (const struct qd_table_group *g = qd_table_groups(d->fresh_groups); good && g < end;
-	     g = end_of(d->fresh_groups, g))
-		good = g->farm == 0 || step(d, &in_force, g);
+	const struct turn t = good ? choose_turn(d) : (struct turn){0};
+	for (const struct qd_table_group *g = next_farm(d, NULL); good && g != NULL; g = next_farm(d, g))
+		good = step(d, &in_force, g, t);
 	d->changed = good && (d->splice.outline.len_bytes != len_bytes ||
 			      memcmp(d->splice.text, text, len_bytes) != 0);
 	qd_splice_close(&whole);

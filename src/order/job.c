@@ -179,6 +179,28 @@ static void take_no_leader(struct qd_job *j, json_t *status)
 
 /* ------------------------------------------------ what comes of it */
 
+/* `group` is borrowed. */
+static void keep_watching(struct qd_job *j, const json_t *group)
+{
+	if (j->passed == NULL)
+		j->passed = json_array();
+	(void)json_array_append_new(j->passed, json_deep_copy(group)); /* a missing one is not watched */
+}
+
+/* Instances of other farms on that one's node may restart with it. */
+static void watch_dependents(struct qd_job *j, const char *name)
+{
+	const json_t *groups = json_object_get(j->groups, "groups"), *base = qd_shown_find(groups, name);
+	for (size_t i = 0; qd_shown_farm(base) != NULL && i < json_array_size(groups); i++) {
+		const json_t *g = json_array_get(groups, i);
+		if (g != base && qd_shown_farm(g) != NULL &&
+		    json_array_size(json_object_get(g, "after")) > 0 &&
+		    strcmp(qd_text_at(g, "state"), "online") == 0 &&
+		    strcmp(qd_text_at(g, "node"), qd_text_at(base, "node")) == 0)
+			keep_watching(j, g);
+	}
+}
+
 static void watch(struct qd_job *j, const char *name)
 {
 	const bool restarts = j->verb == QD_VERB_GROUP_RESTART || j->rolling != NULL;
@@ -186,6 +208,8 @@ static void watch(struct qd_job *j, const char *name)
 		succeed(j, NULL);
 		return;
 	}
+	if (restarts)
+		watch_dependents(j, name);
 	qd_watch_free(&j->watch);
 	j->watch = (struct qd_watch){
 		.verb = j->verb,
@@ -233,11 +257,7 @@ static void take_watch(struct qd_job *j, json_t *document)
 		end_with(j, j->watch.result, json_incref(j->watch.complaints));
 		return;
 	}
-	if (j->passed == NULL)
-		j->passed = json_array();
-	(void)json_array_append_new(/* one that is missing is not watched further */
-				    j->passed, json_deep_copy(qd_shown_find(
-						       json_object_get(document, "groups"), steered(j))));
+	keep_watching(j, qd_shown_find(json_object_get(document, "groups"), steered(j)));
 	j->watch.name = NULL;
 	(void)json_array_remove(j->instances, 0); /* it is there */
 	roll_on(j);

@@ -57,9 +57,9 @@ struct qd_job {
 	json_t *groups; /* /v1/groups before the order */
 	json_t *config; /* /v1/config that the draft is made of */
 	struct qd_draft *draft;
-	json_t *resets;	     /* groups whose failures are still to be cleared */
-	json_t *instances;   /* as the draft's `awaited`; the first one is in progress */
-	json_t *passed;	     /* instances that have been restarted, as they were shown then */
+	json_t *resets;	   /* groups whose failures are still to be cleared */
+	json_t *instances; /* as the draft's `awaited`; the first one is in progress */
+	json_t *passed; /* instances that have been restarted, and their dependents, as they were shown then */
 	json_t *rolling;     /* farms whose rollout goes on after those instances; NULL: none has begun */
 	json_t *differences; /* of the whole change, of which a rollout makes several */
 	enum qd_job_rollout rollout;

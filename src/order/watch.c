@@ -117,10 +117,11 @@ static const json_t *failure_there(const struct qd_watch *w, const json_t *befor
 	const json_t *known = json_object_get(before, "failures");
 	for (size_t i = 0; i < json_array_size(list); i++) {
 		const json_t *f = json_array_get(list, i);
-		bool counts =
-			(w->to != NULL ? has_text(f, "node", w->to)
-				       : has_text(f, "node", qd_text_at(before, "node")) == w->in_place) &&
-			json_integer_value(json_object_get(f, "count")) > 0;
+		bool counts = (w->to != NULL ? has_text(f, "node", w->to)
+					     : qd_shown_farm(group) != NULL ||
+						       has_text(f, "node", qd_text_at(before, "node")) ==
+							       w->in_place) &&
+			      json_integer_value(json_object_get(f, "count")) > 0;
 		for (size_t k = 0; counts && k < json_array_size(known); k++)
 			counts = json_equal(json_array_get(known, k), f) == 0;
 		if (counts)
@@ -222,11 +223,12 @@ static void report(struct qd_watch *w, const json_t *group)
 		check_move(w, group);
 }
 
-/* Whether an instance without its node is a trouble depends on the others: none is reported before all have settled. */
-static bool take_groups(struct qd_watch *w, const json_t *named)
+/* Whether an instance without its node is a trouble depends on the others: none is reported before all have settled.
+ * `laggard` is a pending one of `passed`, or NULL. */
+static bool take_groups(struct qd_watch *w, const json_t *named, const json_t *laggard)
 {
 	const bool patient = ++w->unheard <= HEARD_TRIES;
-	bool settled = json_array_size(named) > 0 || !patient;
+	bool settled = (json_array_size(named) > 0 || !patient) && laggard == NULL;
 	if (w->on_probation && is_thwarted(w, json_array_get(named, 0))) {
 		w->result = QD_RESULT_FAILED;
 		return true;
@@ -248,6 +250,8 @@ static bool take_groups(struct qd_watch *w, const json_t *named)
 		return false;
 	for (size_t i = 0; i < json_array_size(named); i++)
 		report(w, json_array_get(named, i));
+	if (laggard != NULL)
+		add(w->complaints, state_of(laggard, qd_text_at(laggard, "why")));
 	w->result = json_array_size(w->complaints) == 0 ? QD_RESULT_DONE : QD_RESULT_FAILED;
 	if (json_array_size(named) == 0) {
 		add(w->complaints, json_sprintf("%s was removed meanwhile", w->name));
@@ -321,15 +325,21 @@ bool qd_watch_take(struct qd_watch *w, const json_t *groups)
 	(void)json_array_clear(w->news); /* fails only where there is none */
 	if (w->verb == QD_VERB_NODE_PAUSE)
 		return take_drain(w, groups);
+	const json_t *laggard = NULL;
 	for (size_t i = 0; i < json_array_size(w->passed); i++) {
 		const json_t *before = json_array_get(w->passed, i);
-		if (has_failed_since(w, before, qd_shown_find(groups, qd_text_at(before, "name")))) {
+		const json_t *group = qd_shown_find(groups, qd_text_at(before, "name"));
+		if (has_failed_since(w, before, group)) {
 			w->result = QD_RESULT_FAILED;
 			return true;
 		}
+		if (is(group, "pending") && !is(group, "left_alone")) {
+			laggard = group;
+			note_progress(w, group);
+		}
 	}
 	json_t *named = qd_shown_named(groups, w->name);
-	const bool ended = take_groups(w, named);
+	const bool ended = take_groups(w, named, laggard);
 	json_decref(named);
 	return ended;
 }

@@ -15,10 +15,9 @@ struct qd_watch {
 	const char *to;	   /* of a move; NULL: any other node */
 	json_t *before;	   /* qd_shown_named() before the order, or NULL; owned */
 	bool in_place; /* resources restart on their node: it waits until it has seen that, and they are back */
-	bool is_restarted; /* by an earlier order, so there is no restart to see */
-	bool on_probation; /* and then a little longer; any failure of that one group ends it */
-	const json_t *
-		passed; /* groups as they were when their probation ended: a failure of theirs ends it, too */
+	bool is_restarted;    /* by an earlier order, so there is no restart to see */
+	bool on_probation;    /* and then a little longer; any failure of that one group ends it */
+	const json_t *passed; /* groups that have worked: it waits for them, and their failure ends it */
 
 	json_t *news;	    /* lines about what has begun since the document before */
 	json_t *lines;	    /* at the end: what is as it should be, */

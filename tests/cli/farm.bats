@@ -220,14 +220,42 @@ stopped() {
   ctl 1 config show | diff - "$T/before"
 }
 
-@test "farm: a repeated change goes on, past a failed instance whose node is paused" {
-  version picky alpha
-  run -1 ctl 1 resource set web/server "script=$T/picky" --yes
+@test "farm: a change that has stopped keeps an absent node out, and goes on when it is repeated" {
+  version other
+  touch "$T/fails.web.alpha"
+  node_stop 3
+  tgt_wait 30 eval 'ctl 1 group list web | grep "gamma is not a member"'
+  run -1 ctl 1 resource set web/server "script=$T/other" --yes
   tgt_wait 30 is 1 web@alpha failed
-  [ "$(stopped)" = alpha ]
-  ctl 1 node pause alpha
-  ctl 1 resource set web/server "script=$T/picky" --yes --no-wait
-  [ "$(stopped)" = 'beta gamma' ]
-  serves beta gamma
+  ctl 1 config show | grep 'previous_on: \[beta, gamma\]'
+  for order in 'resource stop web/server' 'group owners web --possible beta,gamma' 'node remove gamma --yes'; do
+    read -ra words <<<"$order"
+    run -1 ctl 1 "${words[@]}"
+    [[ $output == *'web is half changed'* ]]
+  done
+  rm "$T/fails.web.alpha"
+  ctl 1 group reset web@alpha
+  tgt_wait 30 is 1 web@alpha 'online on alpha'
+  : >"$T/stops"
+  ctl 1 resource set web/server "script=$T/other" --yes
+  [ "$(stopped)" = beta ]
+  serves alpha beta
   run -1 grep previous <(ctl 1 config show)
+}
+
+@test "farm: a change and a restart wait for the farm that runs after an instance" {
+  version other
+  install /dev/stdin "$T/slow" <<SH
+#!/bin/sh
+[ "\$1 \$QUORUMD_NODE" != 'start alpha' ] || { sleep 4 && echo 'web front' >>"$T/stops"; }
+exec "$T/agent" "\$@"
+SH
+  edited "\$a\\  front: {mode: farm, after: web, script: $T/slow}"
+  ctl 1 group start front
+  for order in "resource set web/server script=$T/other --yes" 'group restart web'; do
+    read -ra words <<<"$order"
+    : >"$T/stops"
+    ctl 1 "${words[@]}"
+    [ "$(stopped)" = 'alpha front beta gamma' ]
+  done
 }

@@ -9,6 +9,11 @@
 
 enum { NODES = 4, VERSIONS = 3, MIXTURES = 81 /* VERSIONS to the power of NODES */, TEXT_BYTES = 2048 };
 
+#define HEAD                                                                                                 \
+	"cluster: demo\nnodes:\n"                                                                            \
+	"  a: {id: 1, addresses: [10.0.0.1]}\n  b: {id: 2, addresses: [10.0.0.2]}\n"                         \
+	"  c: {id: 3, addresses: [10.0.0.3]}\n  d: {id: 4, addresses: [10.0.0.4]}\n"
+
 static const char *const INSTANCES[NODES] = {"web@a", "web@b", "web@c", "web@d"};
 
 struct farm {
@@ -39,12 +44,9 @@ static struct farm farm_of(const char versions[NODES], uint32_t failed)
 	struct farm f = {.failed = failed};
 	char text[TEXT_BYTES];
 	(void)snprintf(text, sizeof(text),
-		       "cluster: demo\nnodes:\n"
-		       "  a: {id: 1, addresses: [10.0.0.1]}\n  b: {id: 2, addresses: [10.0.0.2]}\n"
-		       "  c: {id: 3, addresses: [10.0.0.3]}\n  d: {id: 4, addresses: [10.0.0.4]}\n"
-		       "groups:\n  web:\n    mode: farm\n    script: /%c\n    previous_on: [a, 3, d]\n"
-		       "    previous_resources:\n"
-		       "    - web: {script: /%c}\n    - web: {script: /%c}\n    - web: {script: /%c}\n",
+		       HEAD "groups:\n  web:\n    mode: farm\n    script: /%c\n    previous_on: [a, 3, d]\n"
+			    "    previous_resources:\n"
+			    "    - web: {script: /%c}\n    - web: {script: /%c}\n    - web: {script: /%c}\n",
 		       versions[1], versions[0], versions[2], versions[3]);
 	take_text(&f, text);
 	return f;
@@ -141,7 +143,66 @@ static void one_order_at_a_time(void)
 	}
 }
 
+/* The first step of "config apply" waits for `expected`. `shown` is taken over. */
+static void begins_with(const char *old, const char *fresh, json_t *shown, const char *expected)
+{
+	struct qd_draft *d = calloc(1, sizeof(*d));
+	char found[TEXT_BYTES] = "";
+	if (d == NULL)
+		abort();
+	d->verb = QD_VERB_CONFIG_APPLY;
+	d->body = json_pack("{s:s}", "text", fresh);
+	d->shown = shown;
+	d->rolls = true;
+	UNIT_OK(qd_draft_make(d, old, strlen(old)));
+	for (size_t i = 0; i < json_array_size(d->awaited); i++)
+		(void)snprintf(found + strlen(found), sizeof(found) - strlen(found), "%s%s", i > 0 ? " " : "",
+			       qd_text_at(json_array_get(d->awaited, i), "name"));
+	UNIT_TEXT(found, expected);
+	json_decref(d->body);
+	json_decref(shown);
+	qd_draft_free(d);
+}
+
+#define FARM(name, keys) "  " name ": {mode: farm, " keys "}\n"
+
+/* Farms x and y on a and b. y@b is in that state, and has failed before. */
+static json_t *two_farms(const char *state)
+{
+	return json_pack("[{s:s,s:s,s:s},{s:s,s:s,s:s},{s:s,s:s,s:s},{s:s,s:s,s:s,s:[{s:i,s:i}]}]", "name",
+			 "x@a", "node", "a", "state", "online", "name", "x@b", "node", "b", "state", "online",
+			 "name", "y@a", "node", "a", "state", "online", "name", "y@b", "node", "b", "state",
+			 state, "failures", "count", 1, "unix_ms", 1);
+}
+
+static void farms_share_a_node(void)
+{
+	begins_with(HEAD "groups:\n" FARM("x", "owners: [a, b], script: /0")
+			    FARM("y", "owners: [a, b], script: /0"),
+		    HEAD "groups:\n" FARM("x", "owners: [a, b], script: /1")
+			    FARM("y", "owners: [a, b], script: /1"),
+		    two_farms("online"), "x@b y@b");
+}
+
+static void a_new_instance_goes_first(void)
+{
+	begins_with(HEAD "groups:\n" FARM("x", "owners: [a, b], script: /0"),
+		    HEAD "groups:\n" FARM("x", "owners: [b, c], script: /1"), two_farms("online"), "x@c");
+}
+
+static void a_retrying_instance_goes_first(void)
+{
+	begins_with(
+		HEAD "groups:\n" FARM(
+			"y",
+			"owners: [a, b], script: /1, previous_on: a, previous_resources: {y: {script: /0}}"),
+		HEAD "groups:\n" FARM("y", "owners: [a, b], script: /0"), two_farms("online pending"), "y@b");
+}
+
 static const struct unit_test TESTS[] = {
+	{"the farms of one change begin on the same node", farms_share_a_node},
+	{"a new instance gets a change before a running one", a_new_instance_goes_first},
+	{"so does one that still tries to start", a_retrying_instance_goes_first},
 	{"a step restarts one running instance at most, and none while another has failed",
 	 one_instance_at_a_time},
 	{"of two orders for one farm, only one goes on", one_order_at_a_time},
