@@ -120,13 +120,12 @@ static bool has_node(const json_t *shown)
 /* It has failed, or is between a stop and a start. */
 static bool is_down(const json_t *shown)
 {
-	const char *state = qd_text_at(shown, "state");
 	const bool is_between = !has_node(shown) && json_is_true(json_object_get(shown, "pending"));
-	return is_between || strcmp(state, "failed") == 0 || strcmp(state, "stuck") == 0;
+	return is_between || qd_shown_has_failed(shown);
 }
 
-/* The instance with the highest value is missed least: it is not online, or has failed last. */
-static int64_t frailty(const json_t *shown)
+/* 0: it has had none. */
+static int64_t last_failure_unix_ms(const json_t *shown)
 {
 	const json_t *failures = json_object_get(shown, "failures");
 	int64_t newest = 0;
@@ -136,7 +135,26 @@ static int64_t frailty(const json_t *shown)
 		if (json_integer_value(json_object_get(failure, "count")) > 0 && unix_ms > newest)
 			newest = unix_ms;
 	}
-	return strcmp(qd_text_at(shown, "state"), "online") == 0 ? newest : INT64_MAX;
+	return newest;
+}
+
+static bool is_retrying(const json_t *shown)
+{
+	return qd_shown_is_changing(shown) && last_failure_unix_ms(shown) != 0;
+}
+
+/* The instance with the highest value is missed least: it or a dependent farm's does not serve, or has failed last. */
+static int64_t frailty(const struct qd_draft *d, const json_t *shown)
+{
+	json_t *dependents = qd_shown_dependents(d->shown, shown);
+	int64_t most = qd_shown_is_changing(shown) ? INT64_MAX : last_failure_unix_ms(shown);
+	for (size_t i = 0; i < json_array_size(dependents); i++) {
+		const json_t *g = json_array_get(dependents, i);
+		const int64_t own = qd_shown_has_failed(g) ? INT64_MAX : last_failure_unix_ms(g);
+		most = qd_shown_farm(g) != NULL && own > most ? own : most;
+	}
+	json_decref(dependents);
+	return most;
 }
 
 /* A farm's instances, as sets of nodes. */
@@ -145,6 +163,7 @@ struct survey {
 	uint64_t down;	   /* it starts them: they have failed, or are new */
 	uint64_t absent;   /* it concerns them, but they cannot start now */
 	uint64_t done;	   /* they have it already, and should run */
+	uint64_t retrying; /* of `running`: they start or stop after a failure */
 	uint64_t frailest; /* one of `running` */
 	int64_t frailty;
 };
@@ -172,9 +191,13 @@ static struct survey survey(const struct qd_draft *d, const struct qd_table_grou
 			s.absent |= node;
 		else
 			s.running |= node;
-		if ((s.running & node) != 0 && (s.frailest == 0 || frailty(shown) > s.frailty)) {
+		if ((s.running & node) == 0)
+			continue;
+		const int64_t own = frailty(d, shown);
+		s.retrying |= is_retrying(shown) ? node : 0;
+		if (s.frailest == 0 || own > s.frailty) {
 			s.frailest = node;
-			s.frailty = frailty(shown);
+			s.frailty = own;
 		}
 	}
 	return s;
@@ -208,13 +231,13 @@ static bool await(struct qd_draft *d, const char *farm, uint64_t nodes, bool is_
 /* Those that do not serve, so that the change takes nothing from them. */
 static uint64_t ailing(const struct survey *s)
 {
-	return s->down == 0 && s->frailty == INT64_MAX ? s->frailest : s->down;
+	return s->down == 0 && s->retrying != 0 ? qd_set_of(qd_set_first(s->retrying)) : s->down;
 }
 
 /* An earlier order has given them the change, and this one has not seen them work. */
 static uint64_t unproven(const struct qd_draft *d, const struct survey *s)
 {
-	return d->continued == NULL && (s->running & ~ailing(s)) != 0 ? s->done : 0;
+	return d->continued == NULL && ((s->running | s->absent) & ~ailing(s)) != 0 ? s->done : 0;
 }
 
 /* What the farms of a step have in common, because one may run after another. */
@@ -259,9 +282,11 @@ static bool step(struct qd_draft *d, const struct qd_splice *in_force, const str
 				       farm, qd_set_count(s.running));
 	if (is_as_written(d, farm))
 		return await(d, farm, s.down | s.running, true);
-	const uint64_t next = choose_instances(&s, t), held = s.running & ~next;
+	const uint64_t next = choose_instances(&s, t);
+	const bool is_last = (s.running | next | unproven(d, &s)) == 0;
+	const uint64_t held = is_last ? 0 : (s.running | s.absent) & ~next;
 	return await(d, farm, next, true) && await(d, farm, unproven(d, &s), false) && release_all(d, farm) &&
-	       (held == 0 || hold(d, in_force, farm, held | s.absent));
+	       (held == 0 || hold(d, in_force, farm, held));
 }
 
 bool qd_draft_changes_farm(const struct qd_draft *d)

@@ -187,18 +187,14 @@ static void keep_watching(struct qd_job *j, const json_t *group)
 	(void)json_array_append_new(j->passed, json_deep_copy(group)); /* a missing one is not watched */
 }
 
-/* Instances of other farms on that one's node may restart with it. */
+/* They restart with that instance. */
 static void watch_dependents(struct qd_job *j, const char *name)
 {
 	const json_t *groups = json_object_get(j->groups, "groups"), *base = qd_shown_find(groups, name);
-	for (size_t i = 0; qd_shown_farm(base) != NULL && i < json_array_size(groups); i++) {
-		const json_t *g = json_array_get(groups, i);
-		if (g != base && qd_shown_farm(g) != NULL &&
-		    json_array_size(json_object_get(g, "after")) > 0 &&
-		    strcmp(qd_text_at(g, "state"), "online") == 0 &&
-		    strcmp(qd_text_at(g, "node"), qd_text_at(base, "node")) == 0)
-			keep_watching(j, g);
-	}
+	json_t *dependents = qd_shown_farm(base) != NULL ? qd_shown_dependents(groups, base) : NULL;
+	for (size_t i = 0; i < json_array_size(dependents); i++)
+		keep_watching(j, json_array_get(dependents, i));
+	json_decref(dependents);
 }
 
 static void watch(struct qd_job *j, const char *name)
@@ -218,6 +214,7 @@ static void watch(struct qd_job *j, const char *name)
 		.is_restarted = json_is_false(json_object_get(json_array_get(j->instances, 0), "restarts")),
 		.on_probation = restarts,
 		.passed = j->passed,
+		.precedes_step = json_array_size(j->rolling) > 0 && json_array_size(j->instances) == 1,
 		.to = json_string_value(json_object_get(j->body, "to")),
 		.before = qd_shown_named(json_object_get(j->groups, "groups"), name)};
 	get(j, QD_JOB_WATCH, "/v1/groups");

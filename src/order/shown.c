@@ -37,6 +37,37 @@ const char *qd_shown_key(const json_t *group)
 	return farm != NULL ? farm : qd_text_at(group, "name");
 }
 
+/* An instance has its node even while it does not run. */
+static const char *place_of(const json_t *group)
+{
+	const char *at = strchr(qd_text_at(group, "name"), '@');
+	return at != NULL ? at + 1 : qd_text_at(group, "node");
+}
+
+static bool stops_with(const json_t *group, const json_t *base)
+{
+	const json_t *after = json_object_get(group, "after");
+	if (json_array_size(after) == 0 || json_is_true(json_object_get(group, "left_alone")) ||
+	    (qd_shown_farm(base) != NULL && strcmp(place_of(group), place_of(base)) != 0))
+		return false;
+	for (size_t i = 0; i < json_array_size(after); i++)
+		if (json_equal(json_array_get(after, i), json_object_get(base, "name")) != 0)
+			return true;
+	return false;
+}
+
+json_t *qd_shown_dependents(const json_t *list, const json_t *base)
+{
+	json_t *found = json_array();
+	for (size_t next = 0; base != NULL; base = json_array_get(found, next++))
+		for (size_t i = 0; i < json_array_size(list); i++) {
+			json_t *g = json_array_get(list, i);
+			if (stops_with(g, base) && qd_shown_find(found, qd_text_at(g, "name")) == NULL)
+				(void)json_array_append(found, g); /* fails only for want of memory */
+		}
+	return found;
+}
+
 static void refuse_instance(const char *instance, char why[QD_VERB_WHY_MAX])
 {
 	const int len = (int)strcspn(instance, "@");
@@ -94,6 +125,12 @@ bool qd_shown_is_changing(const json_t *shown)
 {
 	const char *state = qd_text_at(shown, "state");
 	return strcmp(state, "online pending") == 0 || strcmp(state, "offline pending") == 0;
+}
+
+bool qd_shown_has_failed(const json_t *group)
+{
+	const char *state = qd_text_at(group, "state");
+	return strcmp(state, "failed") == 0 || strcmp(state, "stuck") == 0;
 }
 
 bool qd_shown_is_unreported(const json_t *group)

@@ -25,6 +25,9 @@ const char *qd_shown_farm(const json_t *group);
 /* Its name under the key `groups`: that of its farm, or its own. */
 const char *qd_shown_key(const json_t *group);
 
+/* The groups that stop when that one does: they run after it, directly or not. A new list. */
+json_t *qd_shown_dependents(const json_t *list, const json_t *base);
+
 /* What a name means under the key `groups`: a group, or the current instance of a farm. QD_RESULT_DONE, or `why`. */
 enum qd_result qd_shown_entry(const struct qd_conf *conf, const struct qd_table *t, const char *name,
 			      const struct qd_table_group **out, char why[QD_VERB_WHY_MAX]);
@@ -43,6 +46,9 @@ void qd_guess_refuse(const struct qd_guess *g, const char *what, char why[QD_VER
 
 /* The state of this group or resource says that it starts or stops. */
 bool qd_shown_is_changing(const json_t *shown);
+
+/* A start, a check or a stop of this group has failed, and its node has given up. */
+bool qd_shown_has_failed(const json_t *group);
 
 /* Until a new leader has heard of a group, it is shown without a node, like one that does not run. */
 bool qd_shown_is_unreported(const json_t *group);

@@ -314,6 +314,18 @@ static bool take_drain(struct qd_watch *w, const json_t *groups)
 	return true;
 }
 
+/* Otherwise each repeat of a change would take one more instance of a dependent farm down. */
+static void check_passed(struct qd_watch *w, const json_t *groups)
+{
+	for (size_t i = 0; w->result == QD_RESULT_DONE && i < json_array_size(w->passed); i++) {
+		const json_t *group = qd_shown_find(groups, qd_text_at(json_array_get(w->passed, i), "name"));
+		if (qd_shown_has_failed(group)) {
+			add(w->complaints, json_string(qd_text_at(group, "text")));
+			w->result = QD_RESULT_FAILED;
+		}
+	}
+}
+
 bool qd_watch_take(struct qd_watch *w, const json_t *groups)
 {
 	if (w->reported == NULL) {
@@ -341,6 +353,8 @@ bool qd_watch_take(struct qd_watch *w, const json_t *groups)
 	json_t *named = qd_shown_named(groups, w->name);
 	const bool ended = take_groups(w, named, laggard);
 	json_decref(named);
+	if (ended && w->precedes_step)
+		check_passed(w, groups);
 	return ended;
 }
 

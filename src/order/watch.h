@@ -17,7 +17,8 @@ struct qd_watch {
 	bool in_place; /* resources restart on their node: it waits until it has seen that, and they are back */
 	bool is_restarted;    /* by an earlier order, so there is no restart to see */
 	bool on_probation;    /* and then a little longer; any failure of that one group ends it */
-	const json_t *passed; /* groups that have worked: it waits for them, and their failure ends it */
+	const json_t *passed; /* groups that must work: it waits for them, and their failure ends it */
+	bool precedes_step;   /* of a rollout: so does a failure from before the order, if it lasts */
 
 	json_t *news;	    /* lines about what has begun since the document before */
 	json_t *lines;	    /* at the end: what is as it should be, */

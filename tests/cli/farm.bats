@@ -214,7 +214,8 @@ stopped() {
   ctl 1 config show | grep 'previous_on: \[alpha, gamma\]'
   run -1 edited '/previous_resources:/s|/agent|/broken|g'
   [[ $output == *'2 instances would restart together'* ]]
-  ctl 1 config rollback --yes
+  run -0 ctl 1 config rollback --yes
+  [[ $output == *'web@beta: online on beta'*'web@alpha: online on alpha'* ]]
   serves alpha beta gamma
   [[ $(stopped) != *gamma* ]]
   ctl 1 config show | diff - "$T/before"
@@ -258,4 +259,43 @@ SH
     ctl 1 "${words[@]}"
     [ "$(stopped)" = 'alpha front beta gamma' ]
   done
+}
+
+@test "farm: a change that breaks a dependent stops, also when it is repeated, and other farms do not stop it" {
+  install /dev/stdin "$T/hostile" <<SH
+#!/bin/sh
+[ "\$1" != start ] || touch "$T/fails.front.\$QUORUMD_NODE"
+exec "$T/agent" "\$@"
+SH
+  install /dev/stdin "$T/noisy" <<SH
+#!/bin/sh
+[ "\$1" != start ] || rm -f "$T/runs.side.side.\$QUORUMD_NODE"
+exec "$T/agent" "\$@"
+SH
+  edited "\$a\\  front: {mode: farm, after: web, script: $T/agent, restart_threshold: 0}\\
+  side: {mode: farm, after: db, script: $T/agent, is_alive_interval: 500ms}"
+  ctl 1 group start front
+  ctl 1 group start side
+  for _ in first repeated; do
+    run -1 ctl 1 resource set web/server "script=$T/hostile" --yes
+    [[ $output == *'front@alpha'*'failed'*'the change stops at web@alpha'* ]]
+    tgt_wait 30 is 1 front@alpha failed
+  done
+  [ "$(runs front.front)" = 'beta gamma' ]
+
+  rm "$T"/fails.*
+  ctl 1 group reset front
+  ctl 1 resource set web/server "script=$T/noisy" --yes
+  [ "$(runs front.front)" = 'alpha beta gamma' ]
+  ctl 1 group list side@alpha --json | gojq -e '.[0].failures != []'
+}
+
+@test "farm: a change stops when it breaks a group that runs after the farm" {
+  version other
+  edited '/^  db:/s/}/, after: web, restart_threshold: 0}/'
+  ctl 1 group move db --to alpha
+  touch "$T/fails.db.alpha"
+  run -1 ctl 1 resource set web/server "script=$T/other" --yes
+  [[ $output == *'db/db has failed'*'the change stops at web@alpha'* ]]
+  [ "$(stopped)" = alpha ]
 }

@@ -20,6 +20,7 @@ struct farm {
 	char text[TEXT_BYTES];
 	char versions[NODES + 1]; /* the instance's script is "/" and this */
 	uint32_t failed;	  /* a bit for each instance */
+	uint32_t absent;
 };
 
 static void take_text(struct farm *f, const char *text)
@@ -60,10 +61,13 @@ static struct qd_draft *step(struct farm *f, const char *script, const struct qd
 	if (d == NULL)
 		abort();
 	for (size_t i = 0; i < NODES; i++) {
-		const bool has_failed = (f->failed >> i & 1) != 0;
-		json_t *one = json_pack("{s:s,s:s,s:s?}", "name", INSTANCES[i], "state",
-					has_failed ? "failed" : "online", "node",
-					has_failed ? NULL : INSTANCES[i] + strlen("web@"));
+		const bool has_failed = (f->failed >> i & 1) != 0, is_absent = (f->absent >> i & 1) != 0;
+		json_t *one =
+			json_pack("{s:s,s:s,s:s?}", "name", INSTANCES[i], "state",
+				  has_failed  ? "failed"
+				  : is_absent ? "offline"
+					      : "online",
+				  "node", has_failed || is_absent ? NULL : INSTANCES[i] + strlen("web@"));
 		UNIT_EQUAL(json_array_append_new(shown, one), 0);
 	}
 	d->verb = QD_VERB_RESOURCE_SET;
@@ -199,7 +203,58 @@ static void a_retrying_instance_goes_first(void)
 		HEAD "groups:\n" FARM("y", "owners: [a, b], script: /0"), two_farms("online pending"), "y@b");
 }
 
+/* An entry of /v1/groups. `after` is an instance, or NULL. */
+static json_t *instance(const char *name, const char *state, const char *after)
+{
+	const bool runs = strcmp(state, "failed") != 0 && strcmp(state, "offline") != 0;
+	return json_pack("{s:s,s:s#,s:s,s:s?,s:[s*]}", "name", name, "farm", name, 1, "state", state, "node",
+			 runs ? name + 2 : NULL, "after", after);
+}
+
+#define ON_TWO(keys) HEAD "groups:\n" FARM("x", "owners: [a, b], " keys)
+#define STOPPED_AT_A ON_TWO("script: /1, previous_on: b, previous_resources: {x: {script: /0}}")
+
+static void a_repeat_spreads_no_failure(void)
+{
+	static const char *const states[] = {"online", "partial online", "online pending", "offline"};
+	for (size_t i = 0; i < UNIT_COUNT(states); i++) {
+		unit_case("%s", states[i]);
+		begins_with(
+			STOPPED_AT_A, ON_TWO("script: /1"),
+			json_pack("[o,o]", instance("x@a", "failed", NULL), instance("x@b", states[i], NULL)),
+			"x@a");
+	}
+}
+
+static void a_failed_dependent_goes_first(void)
+{
+	begins_with(ON_TWO("script: /0"), ON_TWO("script: /1"),
+		    json_pack("[o,o,o,o,o,o,o]", instance("z@a", "online", "y@a"),
+			      instance("z@b", "failed", "y@b"), instance("w@a", "failed", NULL),
+			      instance("y@a", "online", "x@a"), instance("y@b", "online", "x@b"),
+			      instance("x@a", "online", NULL), instance("x@b", "online", NULL)),
+		    "x@b");
+}
+
+static void an_absent_instance_goes_last(void)
+{
+	struct farm f = farm_of("0000", 0);
+	f.absent = ~1U;
+	struct qd_draft *first = step(&f, "/1", NULL);
+	UNIT_TEXT(f.versions, "1000");
+	struct qd_draft *second = step(&f, "/1", first);
+	UNIT_TEXT(f.versions, "1111");
+	UNIT_EQUAL(json_array_size(second->awaited) + json_array_size(second->rolling), 0);
+	qd_draft_free(first);
+	qd_draft_free(second);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a repeated change reaches no other instance while the first has failed",
+	 a_repeat_spreads_no_failure},
+	{"a change begins where a farm that runs after it has failed", a_failed_dependent_goes_first},
+	{"absent instances get a change when it has worked on the only one that runs",
+	 an_absent_instance_goes_last},
 	{"the farms of one change begin on the same node", farms_share_a_node},
 	{"a new instance gets a change before a running one", a_new_instance_goes_first},
 	{"so does one that still tries to start", a_retrying_instance_goes_first},

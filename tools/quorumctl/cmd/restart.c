@@ -6,22 +6,18 @@
 
 #include <stdio.h>
 
-/* Of a farm, only the groups on an instance's node depend on it. */
 static int print_dependents(const struct qd_groups_ask *a, const json_t *base)
 {
 	json_t *all = NULL;
 	const int status = qd_groups_get(a, &all);
-	const json_t *groups = json_object_get(all, "groups");
-	for (size_t i = 0; i < json_array_size(groups) && qd_prop_is(base, "state", "online"); i++) {
-		const json_t *g = json_array_get(groups, i), *after = json_object_get(g, "after");
-		if (!json_is_string(json_object_get(g, "node")) || qd_prop_true(g, "left_alone") ||
-		    (qd_shown_farm(base) != NULL && !qd_prop_is(g, "node", qd_prop_text(base, "node"))))
-			continue;
-		for (size_t k = 0; k < json_array_size(after); k++)
-			if (json_equal(json_array_get(after, k), json_object_get(base, "name")) != 0)
-				(void)fprintf(stderr, "%s restarts, too: it runs after %s\n",
-					      qd_prop_text(g, "name"), qd_prop_text(base, "name"));
+	json_t *dependents = qd_shown_dependents(json_object_get(all, "groups"), base);
+	for (size_t i = 0; i < json_array_size(dependents) && qd_prop_is(base, "state", "online"); i++) {
+		const json_t *g = json_array_get(dependents, i);
+		if (json_is_string(json_object_get(g, "node")))
+			(void)fprintf(stderr, "%s restarts, too: it runs after %s\n", qd_prop_text(g, "name"),
+				      qd_prop_text(base, "name"));
 	}
+	json_decref(dependents);
 	json_decref(all);
 	return status;
 }
