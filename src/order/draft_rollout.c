@@ -124,33 +124,19 @@ static bool is_down(const json_t *shown)
 	return is_between || qd_shown_has_failed(shown);
 }
 
-/* 0: it has had none. */
-static int64_t last_failure_unix_ms(const json_t *shown)
-{
-	const json_t *failures = json_object_get(shown, "failures");
-	int64_t newest = 0;
-	for (size_t i = 0; i < json_array_size(failures); i++) {
-		const json_t *failure = json_array_get(failures, i);
-		const int64_t unix_ms = json_integer_value(json_object_get(failure, "unix_ms"));
-		if (json_integer_value(json_object_get(failure, "count")) > 0 && unix_ms > newest)
-			newest = unix_ms;
-	}
-	return newest;
-}
-
 static bool is_retrying(const json_t *shown)
 {
-	return qd_shown_is_changing(shown) && last_failure_unix_ms(shown) != 0;
+	return qd_shown_is_changing(shown) && qd_shown_failed_unix_ms(shown) != 0;
 }
 
 /* The instance with the highest value is missed least: it or a dependent farm's does not serve, or has failed last. */
 static int64_t frailty(const struct qd_draft *d, const json_t *shown)
 {
 	json_t *dependents = qd_shown_dependents(d->shown, shown);
-	int64_t most = qd_shown_is_changing(shown) ? INT64_MAX : last_failure_unix_ms(shown);
+	int64_t most = qd_shown_is_changing(shown) ? INT64_MAX : qd_shown_failed_unix_ms(shown);
 	for (size_t i = 0; i < json_array_size(dependents); i++) {
 		const json_t *g = json_array_get(dependents, i);
-		const int64_t own = qd_shown_has_failed(g) ? INT64_MAX : last_failure_unix_ms(g);
+		const int64_t own = qd_shown_has_failed(g) ? INT64_MAX : qd_shown_failed_unix_ms(g);
 		most = qd_shown_farm(g) != NULL && own > most ? own : most;
 	}
 	json_decref(dependents);

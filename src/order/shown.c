@@ -121,6 +121,17 @@ void qd_guess_refuse(const struct qd_guess *g, const char *what, char why[QD_VER
 			       what, g->given, what, g->tried > 0 ? "them" : "that there is none");
 }
 
+bool qd_shown_differs(const json_t *a, const json_t *b, const char *key)
+{
+	return json_equal(json_object_get(a, key), json_object_get(b, key)) == 0;
+}
+
+bool qd_shown_is_online(const json_t *group)
+{
+	const char *state = qd_text_at(group, "state");
+	return strcmp(state, "online") == 0 || strcmp(state, "partial online") == 0;
+}
+
 bool qd_shown_is_changing(const json_t *shown)
 {
 	const char *state = qd_text_at(shown, "state");
@@ -131,6 +142,19 @@ bool qd_shown_has_failed(const json_t *group)
 {
 	const char *state = qd_text_at(group, "state");
 	return strcmp(state, "failed") == 0 || strcmp(state, "stuck") == 0;
+}
+
+int64_t qd_shown_failed_unix_ms(const json_t *group)
+{
+	const json_t *failures = json_object_get(group, "failures");
+	int64_t newest = 0;
+	for (size_t i = 0; i < json_array_size(failures); i++) {
+		const json_t *failure = json_array_get(failures, i);
+		const int64_t unix_ms = json_integer_value(json_object_get(failure, "unix_ms"));
+		if (json_integer_value(json_object_get(failure, "count")) > 0 && unix_ms > newest)
+			newest = unix_ms;
+	}
+	return newest;
 }
 
 bool qd_shown_is_unreported(const json_t *group)

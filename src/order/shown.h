@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Looks up groups by name, in /v1/groups or in a group table, and formats the message for an unknown name. */
+/* Reads the groups of /v1/groups, finds them by name there or in a group table, and words the refusal of an unknown name. */
 #ifndef QD_ORDER_SHOWN_H
 #define QD_ORDER_SHOWN_H
 
@@ -44,11 +44,18 @@ void qd_guess_try(struct qd_guess *g, const char *name);
 /* `what` is "group", "resource" or "node". */
 void qd_guess_refuse(const struct qd_guess *g, const char *what, char why[QD_VERB_WHY_MAX]);
 
+bool qd_shown_differs(const json_t *a, const json_t *b, const char *key);
+
+/* Wholly or in part. */
+bool qd_shown_is_online(const json_t *group);
+
 /* The state of this group or resource says that it starts or stops. */
 bool qd_shown_is_changing(const json_t *shown);
 
 /* A start, a check or a stop of this group has failed, and its node has given up. */
 bool qd_shown_has_failed(const json_t *group);
+/* The time of its last failure, even if it has recovered; 0: none is known. */
+int64_t qd_shown_failed_unix_ms(const json_t *group);
 
 /* Until a new leader has heard of a group, it is shown without a node, like one that does not run. */
 bool qd_shown_is_unreported(const json_t *group);

@@ -49,11 +49,6 @@ static json_t *state_of(const json_t *group, const char *why)
 
 /* ------------------------------------------------ groups */
 
-static bool differs(const json_t *a, const json_t *b, const char *key)
-{
-	return json_equal(json_object_get(a, key), json_object_get(b, key)) == 0;
-}
-
 /* The leader's word on a group lags behind its node's word on the resources. */
 static bool is_pending(const struct qd_watch *w, const json_t *group)
 {
@@ -104,10 +99,10 @@ static bool has_heard(const struct qd_watch *w, const json_t *group)
 	if (starts && !has_text(group, "wanted", "online"))
 		return false;
 	if (w->in_place)
-		return w->is_restarted || differs(group, before, "token") ||
-		       differs(group, before, "since_unix_ms");
+		return w->is_restarted || qd_shown_differs(group, before, "token") ||
+		       qd_shown_differs(group, before, "since_unix_ms");
 	const bool is_decided_again = w->verb == QD_VERB_GROUP_MOVE || has_text(before, "state", "failed");
-	return !is_decided_again || differs(group, before, "token");
+	return !is_decided_again || qd_shown_differs(group, before, "token");
 }
 
 /* The newest failure since the order, where it was to go; NULL: none is known. */

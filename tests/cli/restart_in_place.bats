@@ -257,6 +257,33 @@ rights() {
   [[ $output == *'beta has restarted, with trouble: gamma is no longer a member'*'status 1' ]]
 }
 
+@test "node restart reports a service that fails meanwhile, also if it is back and its group is partly stopped" {
+  supervise 2
+  views_start 1 3
+  tgt_wait 30 sees 1 3
+  { ctl 1 config show && cat; } <<YAML | ctl 1 config apply - --yes
+groups:
+  db:
+    owners: alpha
+    resources:
+      main: {script: $T/agent, is_alive_interval: 500ms}
+      spare: {script: $T/agent, wanted: offline}
+YAML
+  tgt_wait 30 is 1 db 'partial online on alpha'
+  [ "$(leader 1)" = 1 ] || ctl 1 handover alpha
+  next=$(reexec_of 2)
+  kill -STOP "$next"
+  ctl 1 node restart beta >"$T/said" 2>&1 3>&- &
+  order=$!
+  tgt_wait 30 grep 'beta: quorumd restarts' "$T/said"
+  rm "$T/runs.db.main.alpha"
+  tgt_wait 30 test -e "$T/runs.db.main.alpha"
+  kill -CONT "$next"
+  wait $order || echo "status $?" >>"$T/said"
+  run cat "$T/said"
+  [[ $output == *'with trouble: group db did not keep running on alpha'*'status 1' ]]
+}
+
 @test "a node that may only join refuses a restart, which would let it form a cluster" {
   cat "$T/groups" >>"$T/n2/conf.yaml"
   supervise 2 --prevent-quorum

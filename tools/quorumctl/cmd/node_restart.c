@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorumctl node restart and cluster restart: quorumd restarts in place, and each node is checked before the next. */
+#include "order/restart_check.h"
 #include "os/loop.h"
 #include "os/print.h"
 #include "tools/quorumctl/api.h"
@@ -13,110 +14,31 @@
 enum {
 	AGAIN_MS = 200,
 	LIMIT_MS = 60000, /* for the cluster to settle before a node's restart, and again after it */
-	TEXT_BYTES = 4 * QD_CONF_NAME_MAX + QD_CTL_COMPLAINT_BYTES,
 };
+_Static_assert((int)QD_VERB_WHY_MAX >= (int)QD_CTL_COMPLAINT_BYTES, "one text takes both kinds of reason");
 
-/* The cluster at one moment. */
-struct sight {
-	json_t *status; /* NULL: this node does not answer */
-	json_t *groups;
-};
-
-static void forget(struct sight *s)
+static void forget(struct qd_sight *s)
 {
 	json_decref(s->status);
 	json_decref(s->groups);
-	*s = (struct sight){0};
-}
-
-static const json_t *node_in(const struct sight *s, const char *name)
-{
-	return qd_shown_find(json_object_get(s->status, "nodes"), name);
-}
-
-static bool differs(const json_t *a, const json_t *b, const char *key)
-{
-	return json_equal(json_object_get(a, key), json_object_get(b, key)) == 0;
-}
-
-/* False: `why` says what is still under way. `before` is NULL unless that node is restarting. */
-static bool is_settled(const struct sight *s, const char *name, const struct sight *before,
-		       char why[TEXT_BYTES])
-{
-	const json_t *node = node_in(s, name), *groups = json_object_get(s->groups, "groups");
-	const json_t *old = before != NULL ? node_in(before, name) : NULL;
-	why[0] = '\0';
-	if (!qd_prop_true(json_object_get(s->status, "quorum"), "quorate"))
-		(void)snprintf(why, TEXT_BYTES, "there is no quorum");
-	else if (!qd_prop_true(node, "member") || !qd_prop_true(node, "has_vote"))
-		(void)snprintf(why, TEXT_BYTES, "%s is not a member", name);
-	else if (old != NULL && qd_prop_number(node, "incarnation") <= qd_prop_number(old, "incarnation"))
-		(void)snprintf(why, TEXT_BYTES,
-			       "%s has not restarted, and \"quorumctl log\" there names the cause", name);
-	else if (qd_prop_true(node, "rejoining"))
-		(void)snprintf(why, TEXT_BYTES, "%s has not joined again", name);
-	else if (!json_is_string(json_object_get(node, "version")) && old != NULL)
-		(void)snprintf(why, TEXT_BYTES, "%s has not told its version", name);
-	for (size_t i = 0; why[0] == '\0' && i < json_array_size(groups); i++) {
-		const json_t *g = json_array_get(groups, i);
-		const json_t *was = before != NULL ? qd_shown_find(json_object_get(before->groups, "groups"),
-								   qd_text_at(g, "name"))
-						   : NULL;
-		const bool was_online = qd_prop_is(was, "state", "online");
-		const bool stays_down = qd_prop_true(g, "left_alone") && !was_online;
-		const bool is_unprobed = was_online && qd_prop_is(g, "state", "unknown");
-		if ((qd_prop_true(g, "pending") && !stays_down) || is_unprobed || qd_shown_is_unreported(g))
-			(void)snprintf(why, TEXT_BYTES, "group %s is %s", qd_prop_text(g, "name"),
-				       qd_prop_text(g, "state"));
-	}
-	return why[0] == '\0';
+	*s = (struct qd_sight){0};
 }
 
 /* False: it has not within the limit, and `why` says what is in the way. */
-static bool settle(const char *socket, const char *name, const struct sight *before, struct sight *s,
-		   char why[TEXT_BYTES])
+static bool settle(const char *socket, const char *name, const struct qd_sight *before, struct qd_sight *s,
+		   char why[QD_VERB_WHY_MAX])
 {
 	const struct qd_mono until = qd_mono_add(qd_clock_now(), qd_span_ms(LIMIT_MS));
 	for (;;) {
 		forget(s);
 		s->status = qd_api_try(socket, "/v1/status", why);
 		s->groups = s->status != NULL ? qd_api_try(socket, "/v1/groups", why) : NULL;
-		if (s->groups != NULL && is_settled(s, name, before, why))
+		if (s->groups != NULL && qd_restart_is_settled(s, name, before, why))
 			return true;
 		if (qd_mono_reached(qd_clock_now(), until))
 			return false;
 		(void)poll(NULL, 0, AGAIN_MS); /* a pause; a signal may end it early */
 	}
-}
-
-/* False: `why` names a group that the restart has disturbed, or a node that is worse off since. */
-static bool is_unharmed(const struct sight *before, const struct sight *after, const char *name,
-			char why[TEXT_BYTES])
-{
-	const json_t *groups = json_object_get(before->groups, "groups");
-	const json_t *nodes = json_object_get(before->status, "nodes");
-	const json_t *unfit = json_object_get(node_in(after, name), "unfit");
-	why[0] = '\0';
-	if (json_is_string(unfit) && differs(node_in(before, name), node_in(after, name), "unfit"))
-		(void)snprintf(why, TEXT_BYTES, "%s is unfit now (%s)", name, json_string_value(unfit));
-	for (size_t i = 0; why[0] == '\0' && i < json_array_size(nodes); i++) {
-		const char *other = qd_text_at(json_array_get(nodes, i), "name");
-		if (qd_prop_true(json_array_get(nodes, i), "member") &&
-		    !qd_prop_true(node_in(after, other), "member"))
-			(void)snprintf(why, TEXT_BYTES, "%s is no longer a member", other);
-	}
-	for (size_t i = 0; why[0] == '\0' && i < json_array_size(groups); i++) {
-		const json_t *old = json_array_get(groups, i);
-		const json_t *g =
-			qd_shown_find(json_object_get(after->groups, "groups"), qd_text_at(old, "name"));
-		/* A group in maintenance gets a new token without a start. */
-		const bool has_started = differs(old, g, "token") && !qd_prop_true(g, "left_alone");
-		if (g != NULL && qd_prop_is(old, "state", "online") &&
-		    (differs(old, g, "state") || differs(old, g, "node") || has_started))
-			(void)snprintf(why, TEXT_BYTES, "group %s did not keep running on %s",
-				       qd_prop_text(g, "name"), qd_prop_text(old, "node"));
-	}
-	return why[0] == '\0';
 }
 
 int qd_ctl_node_order(const struct qd_groups_ask *a, const char *name, const char *what)
@@ -145,22 +67,25 @@ static int complain(const struct qd_groups_ask *a, const char *name, const char 
 	return QD_CTL_DEGRADED;
 }
 
-/* Appends {"name", "version"} to `done`. The exit status, after a message. */
-static int restart(const struct qd_groups_ask *a, const char *name, json_t *done)
+/* `last` is the cluster after the node before, and then after this one. Appends {"name", "version"} to `done`.
+ * The exit status, after a message. */
+static int restart(const struct qd_groups_ask *a, const char *name, struct qd_sight *last, json_t *done)
 {
-	struct sight before = {0}, after = {0};
-	char why[TEXT_BYTES];
-	int status =
-		settle(a->socket, name, NULL, &before, why) ? 0 : complain(a, name, "is not restarted", why);
+	struct qd_sight before = {0};
+	char why[QD_VERB_WHY_MAX];
+	const bool may_begin =
+		settle(a->socket, name, NULL, &before, why) && qd_restart_is_unharmed(last, &before, why);
+	int status = may_begin ? 0 : complain(a, name, "is not restarted", why);
 	if (status == 0)
 		status = qd_ctl_node_order(a, name, "restart");
 	if (status == 0)
 		qd_print(stderr, "%s: quorumd restarts", name);
-	if (status == 0 && !settle(a->socket, name, &before, &after, why))
+	if (status == 0 && !settle(a->socket, name, &before, last, why))
 		status = complain(a, name, "is not back in order after a minute", why);
-	if (status == 0 && !is_unharmed(&before, &after, name, why))
+	if (status == 0 && !qd_restart_is_unharmed(&before, last, why))
 		status = complain(a, name, "has restarted, with trouble", why);
-	const char *version = qd_text_at(node_in(&after, name), "version");
+	const char *version =
+		qd_text_at(qd_shown_find(json_object_get(last->status, "nodes"), name), "version");
 	if (status == 0)
 		(void)json_array_append_new(
 			done, json_pack("{s:s,s:s}", "name", name, "version", version)); /* seen */
@@ -168,7 +93,6 @@ static int restart(const struct qd_groups_ask *a, const char *name, json_t *done
 		qd_print(stdout, "%s: restarted, version %s; no group was disturbed", name, version);
 	(void)fflush(stdout); /* as above */
 	forget(&before);
-	forget(&after);
 	return status;
 }
 
@@ -197,17 +121,19 @@ static int restart_all(const struct qd_groups_ask *a, const json_t *status, cons
 {
 	const json_t *leader = json_object_get(json_object_get(status, "view"), "leader");
 	json_t *done = json_array();
+	struct qd_sight last = {.status = json_deep_copy(status)};
 	int result = 0;
 	for (size_t i = 0; result == 0 && i < json_array_size(nodes); i++)
 		result = check(a, status, json_array_get(nodes, i));
 	for (size_t i = 0; result == 0 && i < 2 * json_array_size(nodes); i++) {
 		const json_t *node = json_array_get(nodes, i % json_array_size(nodes));
-		if (differs(node, leader, "id") == (i < json_array_size(nodes)))
-			result = restart(a, qd_prop_text(node, "name"), done);
+		if (qd_shown_differs(node, leader, "id") == (i < json_array_size(nodes)))
+			result = restart(a, qd_prop_text(node, "name"), &last, done);
 	}
 	if (a->json)
 		qd_api_dump(done);
 	json_decref(done);
+	forget(&last);
 	return result;
 }
 

@@ -11,7 +11,7 @@ static int print_dependents(const struct qd_groups_ask *a, const json_t *base)
 	json_t *all = NULL;
 	const int status = qd_groups_get(a, &all);
 	json_t *dependents = qd_shown_dependents(json_object_get(all, "groups"), base);
-	for (size_t i = 0; i < json_array_size(dependents) && qd_prop_is(base, "state", "online"); i++) {
+	for (size_t i = 0; i < json_array_size(dependents) && qd_shown_is_online(base); i++) {
 		const json_t *g = json_array_get(dependents, i);
 		if (json_is_string(json_object_get(g, "node")))
 			(void)fprintf(stderr, "%s restarts, too: it runs after %s\n", qd_prop_text(g, "name"),
