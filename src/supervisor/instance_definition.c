@@ -303,6 +303,19 @@ static bool is_corrected(const struct qd_instance *instance, const struct qd_tab
 	return good;
 }
 
+/* The failures of the old script do not count against the corrected one. */
+static void take_correction(struct qd_instance *instance, struct qd_definition *newest,
+			    const struct qd_table_group *group, struct qd_mono now)
+{
+	const uint64_t corrected = instance->lifecycle.held;
+	instance->age = QD_INSTANCE_CURRENT;
+	qd_instance_define(instance, newest, group);
+	instance->lifecycle.held = 0;
+	for (uint32_t i = 0; i < instance->lifecycle.count && !instance->lifecycle.given_up; i++)
+		if ((corrected & bit(i)) != 0)
+			qd_instance_reset(instance, qd_instance_resource_id(instance, i), now);
+}
+
 /* Each resource goes on as what it was in `old`; a new one is probed. */
 static void carry_resources(struct qd_instance *instance, const struct qd_instance *old, struct qd_mono now)
 {
@@ -384,9 +397,7 @@ bool qd_instance_catch_up(struct qd_instance *instance, struct qd_definition *ne
 		instance->age = down ? QD_INSTANCE_REMOVED : instance->age;
 		instance->report_is_due = instance->report_is_due || down;
 	} else if (is_corrected(instance, newest->table, group)) {
-		instance->age = QD_INSTANCE_CURRENT;
-		qd_instance_define(instance, newest, group);
-		instance->lifecycle.held = 0;
+		take_correction(instance, newest, group, now);
 	} else if (!down) {
 		renew(instance, newest, group, now);
 	} else {

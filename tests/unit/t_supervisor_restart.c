@@ -162,6 +162,30 @@ static void a_script_that_was_moved(void)
 	end();
 }
 
+static void send_script(const char *file, enum qd_restart_action action)
+{
+	group_table_begin(&table);
+	(void)group_table_group(&table, "web");
+	struct qd_table_resource *r = group_table_script(&table, "server", file, "");
+	r->rule.restart_action = action;
+	r->rule.restart_threshold = 0;
+	send_table();
+}
+
+static void a_path_that_was_mistyped(void)
+{
+	for (enum qd_restart_action action = QD_RESTART_NONE; action <= QD_RESTART_HERE; action++) {
+		begin();
+		start_with("");
+		send_script("/no/such/script", action);
+		becomes("web", QD_GROUP_IS_PARTIAL, turn);
+		send_script(script, action);
+		becomes("web", QD_GROUP_IS_ONLINE, turn);
+		UNIT_OK(is_there("web.server.up"));
+		end();
+	}
+}
+
 static void the_rest_of_a_stuck_group_stops(void)
 {
 	static struct qd_record record;
@@ -230,6 +254,8 @@ static const struct unit_test TESTS[] = {
 	{"the rest of a stuck group stops when the next quorumd gets it", the_rest_of_a_stuck_group_stops},
 	{"a group that was changed or removed meanwhile is stopped as it was started", after_a_change},
 	{"a script that was moved is stopped by its new path at once", a_script_that_was_moved},
+	{"a resource that was given up for a mistyped path starts by the right one",
+	 a_path_that_was_mistyped},
 	{"what was started is not proved to be stopped while its agent is missing", without_its_agent},
 	{"what was proved to be stopped needs no agent", after_its_stop},
 	{"nor does what was not started since the boot", after_a_boot},
