@@ -94,6 +94,8 @@ bool qd_draft_resume_rollout(struct qd_draft *d);
 bool qd_draft_continue_rollout(struct qd_draft *d);
 /* Turns that into the next step from `text`, the one in force. */
 bool qd_draft_rollout_step(struct qd_draft *d, const char *text, size_t len_bytes);
+/* Takes the stop or start of d->resource to the nodes of `previous_on`. A start does not finish another change. */
+bool qd_draft_spread_wanted(struct qd_draft *d);
 /* For an order that would miss `previous_on` or `previous_resources`. */
 bool qd_draft_need_no_rollout(struct qd_draft *d, const char *group);
 

@@ -88,7 +88,7 @@ bool qd_draft_wanted(struct qd_draft *d)
 	/* The only resource of its group, and not stopped alone: the group is meant. */
 	d->resource = d->group->count == 1 && all[0].rule.off == 0 ? NULL : name;
 	if (d->resource != NULL)
-		return qd_draft_need_no_rollout(d, d->name) && set_resource(d, i);
+		return set_resource(d, i) && qd_draft_spread_wanted(d);
 	if (d->group->with_cluster != 0 && d->verb == QD_VERB_GROUP_STOP) /* it stays so at a cluster start */
 		return qd_draft_set_text(d, QD_PATH("groups", d->name, "wanted"), "offline");
 	return set_wanted(d, QD_PATH("groups", d->name, "wanted"), d->group->wanted != 0);

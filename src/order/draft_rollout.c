@@ -95,7 +95,18 @@ static const struct qd_table_group *end_of(const struct qd_table *t, const struc
 	return g;
 }
 
-/* The fresh resources of `like` would restart something of it. */
+/* One that was stopped by hand. Both groups have the same resources. */
+static bool starts_resource(const struct qd_draft *d, const struct qd_table_group *old,
+			    const struct qd_table_group *fresh)
+{
+	for (uint32_t i = 0; old->maintenance == 0 && i < old->count; i++)
+		if (qd_table_resources(d->groups)[old->first + i].rule.off != 0 &&
+		    qd_table_resources(d->fresh_groups)[fresh->first + i].rule.off == 0)
+			return true;
+	return false;
+}
+
+/* The fresh resources of `like` would start or restart something of it. */
 static bool restarts(const struct qd_draft *d, const struct qd_table_group *instance,
 		     const struct qd_table_group *like)
 {
@@ -104,7 +115,8 @@ static bool restarts(const struct qd_draft *d, const struct qd_table_group *inst
 	fresh.first = like->first;
 	fresh.count = like->count;
 	return old != NULL && old->wanted != 0 && fresh.wanted != 0 &&
-	       !qd_table_same_group(d->groups, old, d->fresh_groups, &fresh, false);
+	       (!qd_table_same_group(d->groups, old, d->fresh_groups, &fresh, false) ||
+		starts_resource(d, old, &fresh));
 }
 
 static const json_t *shown_of(const struct qd_draft *d, const struct qd_table_group *instance)
@@ -256,6 +268,22 @@ static uint64_t choose_instances(const struct survey *s, struct turn t)
 	return due != 0 ? qd_set_of(qd_set_first(due)) : s->frailest;
 }
 
+/* The leader would refuse only the step that reaches that instance. */
+static bool need_no_maintenance(struct qd_draft *d, const struct qd_table_group *first)
+{
+	for (const struct qd_table_group *g = first; g < end_of(d->fresh_groups, first); g++) {
+		if (g->maintenance == 0 || !restarts(d, g, g))
+			continue;
+		const char *node = d->fresh.nodes[g->maintenance].name;
+		return qd_draft_refuse(
+			d, QD_RESULT_FAILED,
+			"%s is in maintenance on %s: \"quorumctl maintenance off %s --group %s\" first",
+			qd_table_text(d->fresh_groups, g->name), node, node,
+			qd_table_key(d->fresh_groups, g));
+	}
+	return true;
+}
+
 static bool step(struct qd_draft *d, const struct qd_splice *in_force, const struct qd_table_group *first,
 		 struct turn t)
 {
@@ -299,7 +327,7 @@ bool qd_draft_rollout_step(struct qd_draft *d, const char *text, size_t len_byte
 	good = good || qd_draft_refuse(d, QD_RESULT_FAILED, "out of memory");
 	const struct turn t = good ? choose_turn(d) : (struct turn){0};
 	for (const struct qd_table_group *g = next_farm(d, NULL); good && g != NULL; g = next_farm(d, g))
-		good = step(d, &in_force, g, t);
+		good = need_no_maintenance(d, g) && step(d, &in_force, g, t);
 	d->changed = good && (d->splice.outline.len_bytes != len_bytes ||
 			      memcmp(d->splice.text, text, len_bytes) != 0);
 	qd_splice_close(&whole);
@@ -310,6 +338,38 @@ bool qd_draft_rollout_step(struct qd_draft *d, const char *text, size_t len_byte
 bool qd_draft_resume_rollout(struct qd_draft *d)
 {
 	return release_all(d, d->name);
+}
+
+/* `resources` may lack it. */
+static bool mark_stopped(json_t *resources, const char *name)
+{
+	json_t *resource = json_object_get(resources, name);
+	return resource == NULL || json_object_set_new(resource, "wanted", json_string("offline")) == 0;
+}
+
+bool qd_draft_spread_wanted(struct qd_draft *d)
+{
+	if (held_nodes(&d->splice, d->name) == NULL)
+		return true;
+	json_t *previous = json_deep_copy(qd_splice_get(&d->splice, QD_PATH("groups", d->name, RESOURCES)));
+	json_t *current = current_resources(&d->splice, d->name);
+	bool good = previous != NULL && mark_stopped(current, d->resource), is_only_difference = true;
+	for (size_t i = 0; good && (i == 0 || i < json_array_size(previous)); i++) {
+		json_t *resources = json_is_array(previous) ? json_array_get(previous, i) : previous;
+		good = mark_stopped(resources, d->resource);
+		is_only_difference = is_only_difference && json_equal(resources, current) != 0;
+	}
+	if (!good)
+		good = qd_draft_refuse(d, QD_RESULT_FAILED, "out of memory");
+	else if (is_only_difference)
+		good = release_all(d, d->name);
+	else if (d->verb == QD_VERB_GROUP_STOP)
+		good = qd_draft_set(d, QD_PATH("groups", d->name, RESOURCES), previous);
+	else
+		good = qd_draft_need_no_rollout(d, d->name);
+	json_decref(current);
+	json_decref(previous);
+	return good;
 }
 
 bool qd_draft_continue_rollout(struct qd_draft *d)

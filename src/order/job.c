@@ -647,16 +647,36 @@ static json_t *running_of(const json_t *named)
 	return names;
 }
 
+/* An instance that has failed, if `name` is the only one that runs: what keeps that from starting may hold for all. Or NULL. */
+static const char *failed_beside_last(const json_t *named, const char *name)
+{
+	const char *failed = NULL;
+	for (size_t i = json_array_size(named); i-- > 0;) {
+		const json_t *g = json_array_get(named, i);
+		const bool is_it = strcmp(qd_text_at(g, "name"), name) == 0;
+		if (qd_shown_is_online(g) != is_it)
+			return NULL;
+		failed = qd_shown_has_failed(g) ? qd_text_at(g, "name") : failed;
+	}
+	return failed;
+}
+
 static void restart(struct qd_job *j, const json_t *named)
 {
 	if (j->instances == NULL)
 		j->instances = running_of(named);
 	const char *farm = qd_shown_farm(json_array_get(named, 0));
+	const char *failed = failed_beside_last(named, steered(j));
 	if (json_array_size(j->instances) == 0)
 		fail(j, QD_RESULT_FAILED, "out of memory");
 	else if (farm != NULL && strcmp(farm, j->name) == 0 && !has(j, "wait"))
 		fail(j, QD_RESULT_USAGE,
 		     "with --no-wait the whole farm would be down at once: name one instance");
+	else if (failed != NULL)
+		fail(j, QD_RESULT_FAILED,
+		     "only %s runs, and %s has failed: first fix the cause and run \"quorumctl group reset "
+		     "%s\", or name the instance to restart it anyway",
+		     steered(j), failed, j->name);
 	else
 		post_group(j, "restart", steered(j), resource_of(j));
 }

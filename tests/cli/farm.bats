@@ -229,7 +229,7 @@ stopped() {
   run -1 ctl 1 resource set web/server "script=$T/other" --yes
   tgt_wait 30 is 1 web@alpha failed
   ctl 1 config show | grep 'previous_on: \[beta, gamma\]'
-  for order in 'resource stop web/server' 'group owners web --possible beta,gamma' 'node remove gamma --yes'; do
+  for order in 'resource start web/server' 'group owners web --possible beta,gamma' 'node remove gamma --yes'; do
     read -ra words <<<"$order"
     run -1 ctl 1 "${words[@]}"
     [[ $output == *'web is half changed'* ]]
@@ -298,4 +298,53 @@ SH
   run -1 ctl 1 resource set web/server "script=$T/other" --yes
   [[ $output == *'db/db has failed'*'the change stops at web@alpha'* ]]
   [ "$(stopped)" = alpha ]
+}
+
+@test "farm: a resource that was stopped by hand starts on one instance after the other" {
+  version broken '*'
+  ctl 1 resource stop web/server
+  ctl 1 resource set web/server "script=$T/broken" --yes
+  ctl 1 config show >"$T/before"
+  for _ in first repeated; do
+    run -1 ctl 1 resource start web/server
+    [[ $output == *'the change stops at web@alpha'* ]]
+    tgt_wait 30 is 1 web@alpha failed
+  done
+  [ "$(runs web.cache)" = 'beta gamma' ]
+  ctl 1 resource stop web/server
+  ctl 1 config show | diff - "$T/before"
+  version broken
+  ctl 1 group reset web
+  ctl 1 resource start web/server
+  serves alpha beta gamma
+}
+
+@test "farm: a resource stops everywhere in a half changed farm, and a rollback undoes a change with its corrections" {
+  version broken '*'
+  ctl 1 config show >"$T/before"
+  for script in missing broken; do run -1 ctl 1 resource set web/server "script=$T/$script" --yes; done
+  ctl 1 config rollback --yes
+  ctl 1 config show | diff - "$T/before"
+  run -1 ctl 1 resource set web/server "script=$T/broken" --yes
+  ctl 1 resource stop web/server
+  tgt_wait 30 serves
+  ctl 1 config show | grep 'previous_on: \[beta, gamma\]'
+}
+
+@test "farm: a change that a maintenance forbids does not begin, and a restart spares the last instance" {
+  version other
+  ctl 1 maintenance on gamma --group web
+  run -1 ctl 1 resource set web/server "script=$T/other" --yes
+  [[ $output == *'web@gamma is in maintenance on gamma'* ]]
+  run -1 grep "$T/other" <(ctl 1 config show)
+  ctl 1 maintenance off gamma
+
+  touch "$T"/fails.web.{alpha,beta,gamma}
+  for node in alpha beta; do
+    run -1 ctl 1 group restart web
+    tgt_wait 30 is 1 web@$node failed
+  done
+  run -1 ctl 1 group restart web
+  [[ $output == *'only web@gamma runs, and web@alpha has failed'* ]]
+  serves gamma
 }

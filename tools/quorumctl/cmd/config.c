@@ -142,6 +142,20 @@ static void note_distance(void *context, const char *key, const char *old, const
 		d->is_mid_rollout = true;
 }
 
+/* A farm was half changed then, and that change has been corrected since. */
+static bool is_corrected_since(const struct qd_table *earlier)
+{
+	for (uint32_t i = 0; i < earlier->group_count; i++) {
+		const struct qd_table_group *g = &qd_table_groups(earlier)[i];
+		const struct qd_table_group *changed = qd_conf_groups_current(earlier, g);
+		const struct qd_table_group *now = qd_table_find(edit.groups, changed->id);
+		if (g->first != changed->first && now != NULL &&
+		    !qd_table_same_group(earlier, changed, edit.groups, now, false))
+			return true;
+	}
+	return false;
+}
+
 /* The beginning and the end of a maintenance are no changes to undo, and all steps of a farm's change are one. */
 static int open_previous(const json_t *history, struct qd_edit *earlier)
 {
@@ -151,7 +165,7 @@ static int open_previous(const json_t *history, struct qd_edit *earlier)
 			digest != NULL ? qd_edit_open(earlier, digest) : qd_ctl_exit_status(QD_ERR_NOT_FOUND);
 		if (status != 0)
 			return status;
-		struct distance d = {0};
+		struct distance d = {.is_mid_rollout = is_corrected_since(earlier->groups)};
 		const uint32_t count = qd_cluster_conf_compare(
 			&(struct qd_conf_full){&earlier->conf, earlier->groups},
 			&(struct qd_conf_full){&edit.conf, edit.groups}, note_distance, &d);
