@@ -75,6 +75,15 @@ static bool starts_something(const json_t *shown)
 	return false;
 }
 
+/* In a half changed farm some instances do not restart, and the order has waited for the others. */
+static bool starts_on_all(const json_t *named)
+{
+	for (size_t i = 0; i < json_array_size(named); i++)
+		if (!starts_something(json_array_get(named, i)))
+			return false;
+	return true;
+}
+
 /* `settings` is borrowed, and may be NULL. */
 static int change(const struct qd_groups_ask *a, enum qd_verb verb, const struct qd_resource_name *name,
 		  json_t *settings)
@@ -85,7 +94,7 @@ static int change(const struct qd_groups_ask *a, enum qd_verb verb, const struct
 		status = qd_ctl_order_confirmed(
 			&edit, verb, name->group,
 			json_pack("{s:s,s:O*}", "resource", name->resource, "settings", settings));
-	if (status == 0 && !a->no_wait && starts_something(json_array_get(before, 0)))
+	if (status == 0 && !a->no_wait && starts_on_all(before))
 		status = qd_groups_wait(a,
 					&(struct qd_watch){.name = name->group,
 							   .before = json_incref(before),
