@@ -132,6 +132,7 @@ class Installed(group_cases.Groups):
             'watched': {'command': '/bin/sleep 9998', 'check_file': folder + '/groups.log', 'check_file_age': '1h',
                         'is_alive_interval': '1s'}}}}
         more['pair'] = {'resources': {'one': {'command': '/bin/sleep 9995'}, 'two': {'command': '/bin/sleep 9996'}}}
+        more['pool'] = {'mode': 'farm', 'resources': {'one': {'command': '/bin/sleep 9993'}, 'two': {'command': '/bin/sleep 9994'}}}
         if self.has_fault:
             more['idle'] = {'command': '/bin/sleep 9997', 'check_tcp': OLD_FAULT, 'wanted': 'offline'}
         return group_cases.two_groups(folder)[:-1] + ', ' + json.dumps(more)[1:]
@@ -182,6 +183,15 @@ class Installed(group_cases.Groups):
         refuses(node, 'pair/two goes to group two', *transfer())
         does(node, 'resource', 'stop', 'pair/two')
         does(node, *transfer())
+
+    def check_farm(self, node, in_steps):
+        """An earlier release would refuse the steps of a change."""
+        does(node, 'resource', 'stop', 'pool/two')
+        for order in (('set', 'pool/one', 'command=/bin/sleep 998%d' % node.number, '--yes'), ('start', 'pool/two')):
+            said = does(node, 'resource', *order)
+            need(('restart together' not in said) == in_steps, 'resource %s: %s' % (order[0], said))
+        need('previous_on' not in does(node, 'config', 'show'), 'the farm is half changed')
+        self.whole()
 
     def check_old_fault(self, node):
         text = does(node, 'config', 'show')
@@ -247,6 +257,7 @@ def with_groups(released, release, note):
                 rig.whole()
                 restarted.add(node)
                 check_versions(rig, restarted)
+                rig.check_farm(node, len(restarted) == len(rig.nodes))
                 if node is not alpha:
                     rig.check_refusals(alpha)
             if rig.has_fault:
