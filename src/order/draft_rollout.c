@@ -95,15 +95,18 @@ static const struct qd_table_group *end_of(const struct qd_table *t, const struc
 	return g;
 }
 
-/* One that was stopped by hand. Both groups have the same resources. */
+/* One that was stopped by hand, beside one that its failure could take down. Both groups have the same resources. */
 static bool starts_resource(const struct qd_draft *d, const struct qd_table_group *old,
 			    const struct qd_table_group *fresh)
 {
-	for (uint32_t i = 0; old->maintenance == 0 && i < old->count; i++)
-		if (qd_table_resources(d->groups)[old->first + i].rule.off != 0 &&
-		    qd_table_resources(d->fresh_groups)[fresh->first + i].rule.off == 0)
-			return true;
-	return false;
+	const struct qd_table_resource *was = &qd_table_resources(d->groups)[old->first];
+	const struct qd_table_resource *is = &qd_table_resources(d->fresh_groups)[fresh->first];
+	bool starts = false, runs = false;
+	for (uint32_t i = 0; i < old->count; i++) {
+		starts = starts || (was[i].rule.off != 0 && is[i].rule.off == 0);
+		runs = runs || (was[i].rule.off == 0 && was[i].rule.needs == 0);
+	}
+	return starts && runs && old->maintenance == 0;
 }
 
 /* The fresh resources of `like` would start or restart something of it. */

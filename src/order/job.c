@@ -647,7 +647,7 @@ static json_t *running_of(const json_t *named)
 	return names;
 }
 
-/* An instance that has failed, if `name` is the only one that runs: what keeps that from starting may hold for all. Or NULL. */
+/* A failed instance, if `name` is the only one that runs; else NULL. The same cause may keep `name` from starting again. */
 static const char *failed_beside_last(const json_t *named, const char *name)
 {
 	const char *failed = NULL;

@@ -236,6 +236,16 @@ static void a_failed_dependent_goes_first(void)
 		    "x@b");
 }
 
+#define CHAIN(base, top)                                                                                     \
+	ON_TWO("resources: {base: {script: /0, wanted: " base                                                \
+	       "}, top: {script: /0, needs: base, wanted: " top "}}")
+
+static void a_start_has_steps_if_something_runs(void)
+{
+	begins_with(CHAIN("online", "offline"), CHAIN("online", "online"), two_farms("online"), "x@a");
+	begins_with(CHAIN("offline", "online"), CHAIN("online", "online"), two_farms("online"), "");
+}
+
 static void an_absent_instance_goes_last(void)
 {
 	struct farm f = farm_of("0000", 0);
@@ -250,6 +260,7 @@ static void an_absent_instance_goes_last(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"a resource starts in steps, unless nothing of its farm runs", a_start_has_steps_if_something_runs},
 	{"a repeated change reaches no other instance while the first has failed",
 	 a_repeat_spreads_no_failure},
 	{"a change begins where a farm that runs after it has failed", a_failed_dependent_goes_first},
