@@ -88,8 +88,9 @@ static bool was_interrupted(const json_t *group, const json_t *old)
 	const int64_t failed_unix_ms = qd_shown_failed_unix_ms(group);
 	const bool has_failed = since_unix_ms != 0 && failed_unix_ms > since_unix_ms &&
 				failed_unix_ms > qd_shown_failed_unix_ms(old);
-	return has_started || has_failed || qd_shown_differs(old, group, "state") ||
-	       qd_shown_differs(old, group, "node");
+	const bool is_worse =
+		qd_shown_differs(old, group, "state") && strcmp(qd_text_at(group, "state"), "online") != 0;
+	return has_started || has_failed || is_worse || qd_shown_differs(old, group, "node");
 }
 
 bool qd_restart_is_unharmed(const struct qd_sight *before, const struct qd_sight *after,

@@ -51,6 +51,7 @@ static void verdicts(void)
 		{"", .group = PARTIAL, .old_group = PARTIAL},
 		{"", .group = "'state':'offline pending','pending':true,'left_alone':true",
 		 .old_group = PARTIAL ",'left_alone':true"},
+		{"", .old_group = PARTIAL},
 		{INTERRUPTED, .group = PARTIAL},
 		{INTERRUPTED, .group = PARTIAL ",'node':'b'", .old_group = PARTIAL},
 		{INTERRUPTED, .group = "'token':2"},
