@@ -29,6 +29,7 @@ struct qd_shell_reports {
 	struct qd_mono fresh_until;
 	uint64_t silent; /* nodes that did not answer, or do not know the request */
 	struct qd_mono silent_until;
+	uint64_t sessions[QD_NODES_MAX];		    /* [id - 1], at the last request of a client */
 	uint64_t heard;					    /* at the last tick */
 	uint8_t misses[QD_NODES_MAX + 1];		    /* by id */
 	uint8_t digests[QD_NODES_MAX + 1][QD_DIGEST_BYTES]; /* of each node's last report; zeros: fetch it */
@@ -105,11 +106,17 @@ static void ask(const struct qd_shell *s, uint64_t nodes, bool background)
 	qd_rpc_ask(&s->reports->call, nodes & qd_rpc_heard(s->rpc), request, NULL);
 }
 
+/* A quorumd that has restarted does not inherit the silence of the one before. */
 static void ask_for_client(const struct qd_shell *s, struct qd_mono now)
 {
-	if (qd_mono_reached(now, s->reports->silent_until))
-		s->reports->silent = 0;
-	ask(s, ~s->reports->silent, false);
+	struct qd_shell_reports *r = s->reports;
+	for (uint32_t id = 1; id <= QD_NODES_MAX; id++) {
+		const uint64_t session = s->node.links.peers[id - 1].session;
+		if (session != r->sessions[id - 1] || qd_mono_reached(now, r->silent_until))
+			r->silent &= ~qd_set_of(id);
+		r->sessions[id - 1] = session;
+	}
+	ask(s, ~r->silent, false);
 }
 
 static void on_ended(void *context, struct qd_mono now)

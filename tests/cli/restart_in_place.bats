@@ -284,6 +284,28 @@ YAML
   [[ $output == *'with trouble: group db did not keep running on alpha'*'status 1' ]]
 }
 
+@test "a node that did not answer during its restart is asked for its report as soon as it is back" {
+  supervise 2
+  views_start 1 3
+  tgt_wait 30 sees 1 3
+  { ctl 1 config show && cat "$T/groups"; } | ctl 1 config apply - --yes
+  tgt_wait 30 is 1 web 'online on beta'
+  next=$(reexec_of 2) old=$(daemon_of 2)
+  kill -STOP "$next"
+  kill -USR2 "$old"
+  tgt_wait 30 is_gone "$old"
+  ctl 3 group list || true # whatever its health
+  kill -CONT "$next"
+  tgt_wait 30 adopted 2
+  tgt_wait 30 is 2 web 'online on beta'
+  has_failed() { ctl "$1" group list web --json | gojq -e ".[0] | .failures[0].count == $2 and .resources[0].state == \"online\""; }
+  for count in 1 2; do # one may be fetched in the background
+    ctl 2 resource fail web/web
+    tgt_wait 30 has_failed 2 $count
+    has_failed 3 $count
+  done
+}
+
 @test "a node that may only join refuses a restart, which would let it form a cluster" {
   cat "$T/groups" >>"$T/n2/conf.yaml"
   supervise 2 --prevent-quorum
