@@ -408,6 +408,17 @@
 	X(RESET_ONCE, "G.26", "a group that hangs everywhere has one machine reset after the other")         \
 	X(ADDRESS_UNEXECUTED, "G.26", "an address is stuck while its agent cannot be executed")              \
 	X(MAINTENANCE_OBSERVES, "G.7", "a service that has ended in maintenance is shown as online")         \
-	X(SUSPEND_BEFORE_STOP, "G.4", "a stop overtakes the suspension of what was being checked")
+	X(SUSPEND_BEFORE_STOP, "G.4", "a stop overtakes the suspension of what was being checked")           \
+	X(FARM_IN_TURN, "G.28", "all instances of a farm restart for a change at once")                      \
+	X(FARM_FAILED_FIRST, "G.28", "a change restarts an instance while another has failed")               \
+	X(FARM_PROVEN, "G.28", "a repeated change does not wait for the instances that have it")             \
+	X(FARM_FRAILEST_FIRST, "G.28", "a change begins beside the only sound instance of a dependent")      \
+	X(FARM_ABSENT_LAST, "G.28", "absent instances get a change that has worked nowhere")                 \
+	X(FARM_ONE_ORDER, "G.28", "two orders advance the change of one farm")                               \
+	X(FARM_AS_WRITTEN, "G.28", "a text with previous_on restarts several instances at once")             \
+	X(FARM_STOPS, "G.28", "a change goes on although its instance has failed again")                     \
+	X(FARM_PASSED, "G.28", "a change goes on although an earlier instance has failed since")             \
+	X(FARM_DEPENDENT_DOWN, "G.28", "a change goes on although a dependent group is still failed")        \
+	X(FARM_LAST_SPARED, "G.28", "the last instance is restarted although another has failed")
 
 #endif

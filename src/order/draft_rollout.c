@@ -7,6 +7,7 @@
 
 #include "conf/group_keys.h"
 #include "conf/groups.h"
+#include "core/rules.h"
 #include "order/shown.h"
 
 #include <string.h>
@@ -196,7 +197,7 @@ static struct survey survey(const struct qd_draft *d, const struct qd_table_grou
 			continue;
 		const int64_t own = frailty(d, shown);
 		s.retrying |= is_retrying(shown) ? node : 0;
-		if (s.frailest == 0 || own > s.frailty) {
+		if (s.frailest == 0 || (QD_RULE(FARM_FRAILEST_FIRST) && own > s.frailty)) {
 			s.frailest = node;
 			s.frailty = own;
 		}
@@ -238,7 +239,8 @@ static uint64_t ailing(const struct survey *s)
 /* An earlier order has given them the change, and this one has not seen them work. */
 static uint64_t unproven(const struct qd_draft *d, const struct survey *s)
 {
-	return d->continued == NULL && ((s->running | s->absent) & ~ailing(s)) != 0 ? s->done : 0;
+	const bool has_more = ((s->running | s->absent) & ~ailing(s)) != 0;
+	return QD_RULE(FARM_PROVEN) && d->continued == NULL && has_more ? s->done : 0;
 }
 
 /* What the farms of a step have in common, because one may run after another. */
@@ -266,6 +268,10 @@ static struct turn choose_turn(const struct qd_draft *d)
 static uint64_t choose_instances(const struct survey *s, struct turn t)
 {
 	const uint64_t due = s->running & t.nodes;
+	if (!QD_RULE(FARM_IN_TURN))
+		return s->down | s->running;
+	if (!QD_RULE(FARM_FAILED_FIRST) && s->down != 0)
+		return s->down | s->frailest;
 	if (ailing(s) != 0 || (s->done != 0 && (t.waits || due == 0)))
 		return ailing(s);
 	return due != 0 ? qd_set_of(qd_set_first(due)) : s->frailest;
@@ -292,7 +298,7 @@ static bool step(struct qd_draft *d, const struct qd_splice *in_force, const str
 {
 	const char *farm = qd_table_key(d->fresh_groups, first);
 	const struct survey s = survey(d, first);
-	if (is_as_written(d, farm) && qd_set_count(s.running) > 1)
+	if (QD_RULE(FARM_AS_WRITTEN) && is_as_written(d, farm) && qd_set_count(s.running) > 1)
 		return qd_draft_refuse(d, QD_RESULT_FAILED,
 				       "groups.%s: %u instances would restart together; remove " ON
 				       " and " RESOURCES " from the text, and they restart in turn",
@@ -301,7 +307,8 @@ static bool step(struct qd_draft *d, const struct qd_splice *in_force, const str
 		return await(d, farm, s.down | s.running, true);
 	const uint64_t next = choose_instances(&s, t);
 	const bool is_last = (s.running | next | unproven(d, &s)) == 0;
-	const uint64_t held = is_last ? 0 : (s.running | s.absent) & ~next;
+	const uint64_t later = QD_RULE(FARM_ABSENT_LAST) ? s.running | s.absent : s.running;
+	const uint64_t held = is_last ? 0 : later & ~next;
 	return await(d, farm, next, true) && await(d, farm, unproven(d, &s), false) && release_all(d, farm) &&
 	       (held == 0 || hold(d, in_force, farm, held));
 }
@@ -383,7 +390,7 @@ bool qd_draft_continue_rollout(struct qd_draft *d)
 		json_t *found = progress_of(&d->splice, farm);
 		const bool is_own = json_equal(found, left) != 0;
 		json_decref(found);
-		if (!is_own)
+		if (QD_RULE(FARM_ONE_ORDER) && !is_own)
 			return qd_draft_refuse(d, QD_RESULT_FAILED,
 					       "%s was changed by another order meanwhile, so this one stops",
 					       farm);

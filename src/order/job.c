@@ -3,6 +3,7 @@
 
 #include "base/assert.h"
 #include "base/text.h"
+#include "core/rules.h"
 #include "order/shown.h"
 
 #include <stdarg.h>
@@ -672,7 +673,7 @@ static void restart(struct qd_job *j, const json_t *named)
 	else if (farm != NULL && strcmp(farm, j->name) == 0 && !has(j, "wait"))
 		fail(j, QD_RESULT_USAGE,
 		     "with --no-wait the whole farm would be down at once: name one instance");
-	else if (failed != NULL)
+	else if (QD_RULE(FARM_LAST_SPARED) && failed != NULL)
 		fail(j, QD_RESULT_FAILED,
 		     "only %s runs, and %s has failed: first fix the cause and run \"quorumctl group reset "
 		     "%s\", or name the instance to restart it anyway",

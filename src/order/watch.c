@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "order/watch.h"
 
+#include "core/rules.h"
 #include "order/shown.h"
 
 #include <string.h>
@@ -224,7 +225,7 @@ static bool take_groups(struct qd_watch *w, const json_t *named, const json_t *l
 {
 	const bool patient = ++w->unheard <= HEARD_TRIES;
 	bool settled = (json_array_size(named) > 0 || !patient) && laggard == NULL;
-	if (w->on_probation && is_thwarted(w, json_array_get(named, 0))) {
+	if (QD_RULE(FARM_STOPS) && w->on_probation && is_thwarted(w, json_array_get(named, 0))) {
 		w->result = QD_RESULT_FAILED;
 		return true;
 	}
@@ -336,7 +337,7 @@ bool qd_watch_take(struct qd_watch *w, const json_t *groups)
 	for (size_t i = 0; i < json_array_size(w->passed); i++) {
 		const json_t *before = json_array_get(w->passed, i);
 		const json_t *group = qd_shown_find(groups, qd_text_at(before, "name"));
-		if (has_failed_since(w, before, group)) {
+		if (QD_RULE(FARM_PASSED) && has_failed_since(w, before, group)) {
 			w->result = QD_RESULT_FAILED;
 			return true;
 		}
@@ -348,7 +349,7 @@ bool qd_watch_take(struct qd_watch *w, const json_t *groups)
 	json_t *named = qd_shown_named(groups, w->name);
 	const bool ended = take_groups(w, named, laggard);
 	json_decref(named);
-	if (ended && w->precedes_step)
+	if (QD_RULE(FARM_DEPENDENT_DOWN) && ended && w->precedes_step)
 		check_passed(w, groups);
 	return ended;
 }

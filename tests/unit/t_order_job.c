@@ -20,10 +20,11 @@ static const char TEXT[] = "cluster: demo\n"
 			   "    resources:\n"
 			   "      server: {script: /old}\n";
 
-/* As beta sees it. All instances run. */
+/* As beta sees it. */
 struct cluster {
 	bool is_leaderless;
 	bool is_unreported; /* it knows only of its own instance */
+	uint32_t failed;    /* a bit for each instance that does not run */
 	const char *gamma;  /* in /v1/status; NULL: a member of this release */
 };
 
@@ -32,9 +33,11 @@ static json_t *groups_of(const struct cluster *c)
 	json_t *list = json_array();
 	for (size_t i = 0; i < NODES; i++) {
 		const bool is_known = !c->is_unreported || i == 1;
+		const bool runs = (c->failed >> i & 1) == 0;
+		const char *state = runs ? "online" : "failed";
 		json_t *group =
 			json_pack("{s:s+,s:s,s:s,s:s?,s:o}", "name", "web@", NAMES[i], "farm", "web", "state",
-				  is_known ? "online" : "unknown", "node", is_known ? NAMES[i] : NULL,
+				  is_known ? state : "unknown", "node", is_known && runs ? NAMES[i] : NULL,
 				  "left_alone", c->is_unreported ? json_null() : json_false());
 		UNIT_EQUAL(json_array_append_new(list, group), 0);
 	}
@@ -102,6 +105,24 @@ static void a_restart_waits(void)
 	qd_job_free(&j);
 }
 
+static void a_restart_spares_the_last(void)
+{
+	static const struct {
+		const char *name;
+		uint32_t failed;
+		bool restarts;
+	} cases[] = {{"web", 1, true}, {"web", 5, false}, {"web@beta", 5, true}};
+	for (size_t i = 0; i < UNIT_COUNT(cases); i++) {
+		struct qd_job j;
+		unit_case("%s, failed %x", cases[i].name, cases[i].failed);
+		qd_job_begin(&j, QD_VERB_GROUP_RESTART, cases[i].name, json_pack("{s:b}", "wait", true));
+		UNIT_EQUAL(acts(&j, (struct cluster){.failed = cases[i].failed}, MOMENT_MS),
+			   cases[i].restarts);
+		UNIT_EQUAL(j.stage == QD_JOB_ENDED && j.result == QD_RESULT_FAILED, !cases[i].restarts);
+		qd_job_free(&j);
+	}
+}
+
 static void a_maintenance_waits(void)
 {
 	struct qd_job j;
@@ -151,6 +172,7 @@ static const struct unit_test TESTS[] = {
 	{"so does its restart, which leaves none out", a_restart_waits},
 	{"so does the beginning of a maintenance", a_maintenance_waits},
 	{"if that stays unknown, the order fails and changes nothing", the_wait_ends},
+	{"a farm's restart spares its last instance, unless that is named", a_restart_spares_the_last},
 	{"a member that has not told its version is not taken for an earlier release",
 	 only_an_earlier_release_prevents_steps},
 };

@@ -147,7 +147,7 @@ static void one_order_at_a_time(void)
 	}
 }
 
-/* The first step of "config apply" waits for `expected`. `shown` is taken over. */
+/* The first step of "config apply" waits for `expected`, or is refused with that reason. `shown` is taken over. */
 static void begins_with(const char *old, const char *fresh, json_t *shown, const char *expected)
 {
 	struct qd_draft *d = calloc(1, sizeof(*d));
@@ -158,7 +158,8 @@ static void begins_with(const char *old, const char *fresh, json_t *shown, const
 	d->body = json_pack("{s:s}", "text", fresh);
 	d->shown = shown;
 	d->rolls = true;
-	UNIT_OK(qd_draft_make(d, old, strlen(old)));
+	if (!qd_draft_make(d, old, strlen(old)))
+		(void)snprintf(found, sizeof(found), "%s", d->why);
 	for (size_t i = 0; i < json_array_size(d->awaited); i++)
 		(void)snprintf(found + strlen(found), sizeof(found) - strlen(found), "%s%s", i > 0 ? " " : "",
 			       qd_text_at(json_array_get(d->awaited, i), "name"));
@@ -246,6 +247,21 @@ static void a_start_has_steps_if_something_runs(void)
 	begins_with(CHAIN("offline", "online"), CHAIN("online", "online"), two_farms("online"), "");
 }
 
+#define STEP(held)                                                                                           \
+	HEAD "groups:\n" FARM("x", "owners: [a, b, c], script: /1, previous_on: " held                       \
+				   ", previous_resources: {x: {script: /0}}")
+
+static void a_written_step_restarts_one(void)
+{
+	static const char old[] = HEAD "groups:\n" FARM("x", "owners: [a, b, c], script: /0");
+	json_t *shown = json_pack("[o,o,o]", instance("x@a", "online", NULL), instance("x@b", "online", NULL),
+				  instance("x@c", "online", NULL));
+	begins_with(old, STEP("[a, c]"), json_incref(shown), "x@b");
+	begins_with(old, STEP("c"), shown,
+		    "groups.x: 2 instances would restart together; remove previous_on and previous_resources "
+		    "from the text, and they restart in turn");
+}
+
 static void an_absent_instance_goes_last(void)
 {
 	struct farm f = farm_of("0000", 0);
@@ -271,6 +287,7 @@ static const struct unit_test TESTS[] = {
 	{"so does one that still tries to start", a_retrying_instance_goes_first},
 	{"a step restarts one running instance at most, and none while another has failed",
 	 one_instance_at_a_time},
+	{"a text that is a step already may restart only one instance", a_written_step_restarts_one},
 	{"of two orders for one farm, only one goes on", one_order_at_a_time},
 };
 

@@ -4,7 +4,9 @@
 
 #include "order/watch.h"
 
-enum { MINUTE_POLLS = 60000 / QD_WATCH_AGAIN_MS };
+#include <string.h>
+
+enum { SECOND_POLLS = 1000 / QD_WATCH_AGAIN_MS, MINUTE_POLLS = 60 * SECOND_POLLS };
 
 #define WAITS "disk: waits: /dev/disk/by-id/wwn-0x1: No such file or directory"
 
@@ -85,7 +87,64 @@ static void a_move_is_overtaken(void)
 	qd_watch_free(&w);
 }
 
+/* An entry of /v1/groups. `failures` is how often it has failed. */
+static json_t *instance(const char *name, const char *state, int token, int failures)
+{
+	return json_pack("{s:s,s:s,s:s,s:s,s:b,s:i,s:s,s:[{s:i,s:s,s:s}]}", "name", name, "farm", "web",
+			 "state", state, "wanted", "online", "good", strcmp(state, "online") == 0, "token",
+			 token, "text", name, "failures", "count", failures, "resource", "server", "text",
+			 "exit 1");
+}
+
+/* A step of a change has restarted web@b, after web@a. web@a was `earlier` then, and both are as given a second later. */
+static enum qd_result step_ends(json_t *earlier, json_t *a, json_t *b)
+{
+	json_t *passed = json_pack("[o]", earlier);
+	json_t *first = json_pack("[O,o]", earlier, instance("web@b", "online", 2, 0));
+	json_t *later = json_pack("[o,o]", a, b);
+	struct qd_watch w = {.verb = QD_VERB_RESOURCE_SET,
+			     .name = "web@b",
+			     .before = json_pack("[o]", instance("web@b", "online", 1, 0)),
+			     .in_place = true,
+			     .on_probation = true,
+			     .passed = passed,
+			     .precedes_step = true};
+	bool ended = false;
+	for (uint32_t i = 0; i < MINUTE_POLLS && !ended; i++)
+		ended = qd_watch_take(&w, i < SECOND_POLLS ? first : later);
+	UNIT_OK(ended);
+	const enum qd_result result = w.result;
+	qd_watch_free(&w);
+	json_decref(passed);
+	json_decref(first);
+	json_decref(later);
+	return result;
+}
+
+static void a_failure_stops_a_change(void)
+{
+	static const struct {
+		const char *what, *state_of_a;
+		int earlier_failures, failures_of_a, failures_of_b;
+		enum qd_result result;
+	} cases[] = {
+		{"nothing fails", "online", 0, 0, 0, QD_RESULT_DONE},
+		{"an old failure is over", "online", 1, 1, 0, QD_RESULT_DONE},
+		{"the changed instance fails, and is back", "online", 0, 0, 1, QD_RESULT_FAILED},
+		{"the one before fails, and is back", "online", 0, 1, 0, QD_RESULT_FAILED},
+		{"an old failure lasts", "failed", 1, 1, 0, QD_RESULT_FAILED},
+	};
+	for (size_t i = 0; i < UNIT_COUNT(cases); i++) {
+		unit_case("%s", cases[i].what);
+		UNIT_EQUAL(step_ends(instance("web@a", cases[i].state_of_a, 1, cases[i].earlier_failures),
+				     instance("web@a", cases[i].state_of_a, 1, cases[i].failures_of_a),
+				     instance("web@b", "online", 2, cases[i].failures_of_b)),
+			   cases[i].result);
+	}
+}
+
 static const struct unit_test TESTS[] = {
+	{"a failure stops the change of a farm, even if a restart has mended it", a_failure_stops_a_change},
 	{"a move that ends elsewhere without a failure points to other orders", a_move_is_overtaken},
 	{"a drain waits for a long start, and a minute for a group in which nothing starts", a_drain_ends},
 	{"an order ends with the reason after a minute in which a resource only waits", a_wait_ends_it},
