@@ -36,6 +36,8 @@ bool qd_conf_groups_file(const struct qd_table *groups, uint32_t i, char file[QD
 
 /* Fills the `claims` of its resources. */
 void qd_conf_groups_claim(struct qd_table *table);
+/* By what mount(8) finds that `device`, as lsblk(8) names the column; NULL: it is a path or a share. `value` may be NULL. */
+const char *qd_conf_device_tag(const char *device, const char **value);
 /* The `device` of a file system is no share, folder or memory. */
 bool qd_conf_is_block_device(const char *device);
 /* The GROUP of /dev/GROUP/VOLUME, or of /dev/mapper/GROUP-VOLUME, where a name's own hyphens are doubled. "": it is not in /dev. */

@@ -58,12 +58,79 @@ payroll() {
   run -1 has 'start: move'
 }
 
-@test "a ping with its rule becomes a check" {
+# with_ping HOSTS LEAST: a script of sed
+with_ping() {
   local ping='<clone id="pings"><primitive id="ping" class="ocf" provider="pacemaker" type="ping"><instance_attributes>'
-  ping+='<nvpair name="host_list" value="10.0.0.254"/></instance_attributes></primitive></clone>'
-  local rule='<rsc_location id="up" rsc="db"><rule score="-INFINITY" boolean-op="or">'
-  rule+='<expression attribute="pingd" operation="not_defined"/><expression attribute="pingd" operation="lt" value="1"/></rule></rsc_location>'
-  import 1 "s|<resources>|&$ping|; s|<constraints>|&$rule|"
+  ping+="<nvpair name=\"host_list\" value=\"$1\"/></instance_attributes></primitive></clone>"
+  local rule='<rsc_location id="up" rsc="db"><rule score="-INFINITY" boolean-op="or"><expression attribute="pingd" operation="not_defined"/>'
+  rule+="<expression attribute=\"pingd\" operation=\"lt\" value=\"$2\"/></rule></rsc_location>"
+  echo "s|<resources>|&$ping|; s|<constraints>|&$rule|"
+}
+
+# pairs SET NAME=VALUE...
+pairs() {
+  local pair
+  printf '<%s_attributes>' "$1"
+  for pair in "${@:2}"; do printf '<nvpair name="%s" value="%s"/>' "${pair%%=*}" "${pair#*=}"; done
+  printf '</%s_attributes>' "$1"
+}
+
+# dummy ID [CONTENT]
+dummy() {
+  printf '<primitive id="%s" class="ocf" provider="heartbeat" type="Dummy">%s' "$1" "${2-}"
+  printf '<operations><op name="monitor" interval="10s"/></operations></primitive>'
+}
+
+# cib RESOURCES [CONSTRAINTS [DEFAULTS]]: of three nodes
+cib() {
+  printf '<cib><configuration><crm_config><cluster_property_set><nvpair name="cluster-name" value="c"/></cluster_property_set></crm_config>
+    <nodes>%s</nodes><resources>%s</resources><constraints>%s</constraints>%s</configuration></cib>' \
+    "$(printf '<node id="%s" uname="%s"/>' 1 a 2 b 3 c)" "$1" "${2-}" "${3-}" >original.xml
+}
+
+@test "a ping needs as many hosts as its rule, and what else steers it is named" {
+  import 1 "$(with_ping '10.0.0.7 10.0.0.8 10.0.0.9' 2)" 'db gets only the first 2 of host_list'
+  has 'check_ping: ["10.0.0.7", "10.0.0.8"]'
+  import 1 "$(with_ping '10.0.0.7 10.0.0.8' 2)"
+  [ "$(wc -l <findings)" = 1 ]
+  ping=$(with_ping 10.0.0.7 1)
+  import 1 "$ping; s|<clone id=\"pings\">|&$(pairs meta target-role=Stopped)|" 'primitive ping: it is stopped, but'
+  import 1 "$ping; s|type=\"ping\">|&$(pairs instance dampen=60s)|" 'primitive ping: dampen is not imported'
+  import 1 "$ping; s|<constraints>|&<rsc_location rsc='pings' node='a' score='-INFINITY'/>|" 'pings becomes a check on every node'
+  import 1 "$ping; s|<resource_ref id=\"cache\"/>|<resource_ref id='pings'/>|" 'pings becomes a check on every node'
+}
+
+@test "nothing starts that Pacemaker keeps stopped, and a doubt about that is named" {
+  stopped=$(pairs meta target-role=Stopped)
+  cib "<group id='g'>$(pairs meta ordered=false)$(dummy one)$(dummy files "$stopped")$(dummy db)</group>"
+  import 1 '' 'group g: it is not ordered'
+  has 'ocf_instance: one start_timeout'
+  has 'ocf_instance: db wanted: offline'
+  import 78 s/false/ture/ 'group g: expected true or false, found "ture"'
+  cib "$(dummy db "$(pairs meta target-role=Started)$stopped")"
+  import 1 '' 'target-role is also in an earlier set'
+  import 0 s/Stopped/Started/
+  cib "<group id='g'>$stopped$(dummy db "$(pairs meta target-role=Started)")</group>"
+  import 1 '' 'group g: it is written as stopped'
+  import 0 s/Started/Stopped/
+  cib "$(dummy db)" '' "<op_defaults>$(pairs meta on-fail=stop)</op_defaults>"
+  import 1 '' 'op_defaults: on-fail=stop is not imported for a start'
+}
+
+@test "groups are kept apart as in Pacemaker, or the difference is named" {
+  sets=$(printf '<resource_set><resource_ref id="%s"/><resource_ref id="%s"/></resource_set>' p q r s)
+  cib "$(dummy p)$(dummy q)$(dummy r)$(dummy s)" "<rsc_colocation score='-INFINITY'>$sets</rsc_colocation>"
+  import 0
+  [ "$(sed -n 's/ *apart: //p' out.yaml | xargs)" = '[s] [p] [r]' ]
+  cib "$(dummy prod)$(dummy files "$(pairs meta priority=10)")$(dummy test)" "<rsc_order first='files' then='test'/>
+    <rsc_colocation rsc='test' with-rsc='files' score='INFINITY'/><rsc_colocation rsc='test' with-rsc='prod' score='-INFINITY'/>"
+  import 1 '' 'it becomes part of files, which is then kept apart from prod, too'
+  has 'prod: priority: 2011'
+  has 'files: priority: 2010'
+}
+
+@test "a ping with its rule becomes a check" {
+  import 1 "$(with_ping 10.0.0.254 1)"
   [ "$(wc -l <findings)" = 1 ]
   has 'check_ping'
   has '10.0.0.254'
@@ -82,7 +149,8 @@ storage_of_a_node() {
     {"name": "/dev/mapper/mpatha", "kname": "/dev/dm-90", "pkname": "/dev/sdx"},
     {"name": "/dev/mapper/mpatha", "kname": "/dev/dm-90", "pkname": "/dev/sdy"},
     {"name": "/dev/sdz", "kname": "/dev/sdz", "wwn": "0x62"},
-    {"name": "/dev/sdz1", "kname": "/dev/sdz1", "pkname": "/dev/sdz", "fstype": "zfs_member", "label": "tank"}]}' >lsblk.json
+    {"name": "/dev/sdz1", "kname": "/dev/sdz1", "pkname": "/dev/sdz", "fstype": "zfs_member", "label": "tank",
+     "uuid": "u1", "partuuid": "p1", "partlabel": "first"}]}' >lsblk.json
   PATH=$PWD/bin:$PATH
 }
 
@@ -96,6 +164,18 @@ storage_of_a_node() {
   run -1 grep 'less fenced' findings
   has 'disk: type: "ocf:quorumd:disk" parameters: device: "/dev/disk/by-id/wwn-0x61" volumes:'
   has 'disk: type: "ocf:quorumd:disk" parameters: device: "/dev/disk/by-id/wwn-0x62" pool:'
+}
+
+@test "a file system has disks by whatever name mount takes, and a fence agent without devices is not dropped in silence" {
+  storage_of_a_node
+  here="s|uname=\"c\"|uname=\"${HOSTNAME%%.*}\"|"
+  for device in UUID=u1 -Uu1 '--uuid u1' --label=tank '-L tank' PARTUUID=p1 PARTLABEL=first; do
+    cib "$(dummy files "$(pairs instance "device=$device")" | sed s/Dummy/Filesystem/)<primitive id='scsi' class='stonith' type='fence_scsi'/>"
+    import 1 '' 'files: its disks are not known'
+    import 0 "$here"
+    has 'device: "/dev/disk/by-id/wwn-0x62" files:'
+  done
+  import 1 "$here; s|<resources>|&$(dummy guest)|" 'less fenced: primitive scsi: it lists no devices'
 }
 
 @test "the device of fence_scsi becomes the disk of the group in vm-test" {
@@ -136,6 +216,8 @@ storage_of_a_node() {
   import 1 '/"c3"/s/INFINITY/5/' 'c3: a colocation with a finite score'
   import 1 's/"migration-threshold" value="2"/"target-role" value="Stopped"/' 'web: it runs although db is partly stopped'
   import 1 '/"c3"/s/"db"/"server"/' 'the whole group of server'
+  import 1 's|<constraints>|&<rsc_order first="backup" first-action="stop" then="cache" then-action="stop"/>|' 'backup also does not start without cache'
+  import 1 's|<constraints>|&<rsc_location rsc="memcached" node="a" score="1"/>|' 'it applies to the clone of memcached'
   run -1 quorumctl import pacemaker original.xml --json
   [[ $output == *'"kind": "differs"'*"replace the placeholder"* ]]
 }

@@ -57,8 +57,9 @@ static uint64_t claim_path(const char *kind, const char *path, bool network)
 /* Other names may be those of a disk of each machine. */
 static bool is_unique(const char *device)
 {
-	return strncmp(device, "UUID=", 5) == 0 || strncmp(device, "-U", 2) == 0 ||
-	       strstr(device, "/dev/disk/by-id/") == device || strstr(device, "/dev/disk/by-uuid/") == device;
+	const char *tag = qd_conf_device_tag(device, NULL);
+	return (tag != NULL && strstr(tag, "uuid") != NULL) || strstr(device, "/dev/disk/by-id/") == device ||
+	       strstr(device, "/dev/disk/by-uuid/") == device;
 }
 
 static bool mounts(const struct qd_table *t, const struct qd_table_resource *r)
@@ -87,13 +88,26 @@ void qd_conf_groups_claim(struct qd_table *t)
 	}
 }
 
+const char *qd_conf_device_tag(const char *device, const char **value)
+{
+	static const struct {
+		const char *prefix, *tag;
+	} FORMS[] = {{"UUID=", "uuid"},	  {"-U", "uuid"},  {"--uuid", "uuid"},	 {"PARTUUID=", "partuuid"},
+		     {"LABEL=", "label"}, {"-L", "label"}, {"--label", "label"}, {"PARTLABEL=", "partlabel"}};
+	for (size_t i = 0; i < sizeof FORMS / sizeof *FORMS; i++) {
+		const size_t len = strlen(FORMS[i].prefix);
+		if (strncmp(device, FORMS[i].prefix, len) != 0)
+			continue;
+		if (value != NULL)
+			*value = device + len + strspn(device + len, "= \t");
+		return FORMS[i].tag;
+	}
+	return NULL;
+}
+
 bool qd_conf_is_block_device(const char *device)
 {
-	static const char *const PREFIXES[] = {"/dev/", "UUID=", "LABEL=", "-U", "-L"};
-	for (size_t i = 0; i < sizeof PREFIXES / sizeof *PREFIXES; i++)
-		if (strncmp(device, PREFIXES[i], strlen(PREFIXES[i])) == 0)
-			return true;
-	return false;
+	return strncmp(device, "/dev/", strlen("/dev/")) == 0 || qd_conf_device_tag(device, NULL) != NULL;
 }
 
 void qd_conf_volume_group_of(const char *device, char *to, size_t cap_bytes)

@@ -53,9 +53,12 @@ bool qd_cib_is_among(const char *word, const char *words)
 	return false;
 }
 
-bool qd_cib_is_true(const char *text)
+bool qd_cib_boolean(struct qd_cib *c, struct qd_xml *e, const char *text)
 {
-	return qd_cib_is_among(text, "true on yes y 1");
+	const bool is_true = qd_cib_is_among(text, "true on yes y 1");
+	if (!is_true && !qd_cib_is_among(text, QD_CIB_FALSE) && text[0] != '\0')
+		qd_cib_report(c, QD_CIB_REFUSED, e, "expected true or false, found \"%s\"", text);
+	return is_true;
 }
 
 static int32_t clamp(long long score)
@@ -137,6 +140,11 @@ const char *qd_cib_value(struct qd_cib *c, struct qd_xml *e, const char *sets, c
 			score = INT32_MAX;
 		if (value != NULL && qd_xml_next(set, "rule", NULL) != NULL)
 			qd_cib_report(c, QD_CIB_REFUSED, set, "%s depends on a rule", name);
+		if (value != NULL && score == best && strcmp(value, fallback) != 0)
+			qd_cib_report(c, QD_CIB_DIFFERS, set,
+				      "%s is also in an earlier set, whose value is taken; Pacemaker may "
+				      "take this one: remove one",
+				      name);
 		if (value != NULL && score > best) {
 			best = score;
 			fallback = value;

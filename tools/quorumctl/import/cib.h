@@ -8,6 +8,8 @@
 #include "tools/quorumctl/import/pacemaker.h"
 #include "tools/quorumctl/import/xml.h"
 
+#define QD_CIB_FALSE "false off no n 0"
+
 enum {
 	QD_CIB_INFINITY = 1000000, /* Pacemaker's highest score */
 	QD_CIB_PINGS_MAX = 8,	   /* hosts of check_ping */
@@ -46,7 +48,7 @@ struct qd_cib_group {
 	uint32_t first, count; /* of its resources */
 	uint32_t home;	       /* the group that it is written in: itself, or one that it has joined */
 	struct qd_xml *ping;   /* the primitive whose attribute a rule of it tests; NULL: none */
-	bool needs_all_pings;
+	uint32_t pings;	       /* how many of its hosts must answer */
 	bool farm, ordered, stopped, failback;
 	int32_t priority, stickiness;
 	int32_t scores[QD_NODES_MAX + 1];
@@ -84,7 +86,7 @@ __attribute__((format(printf, 4, 5))) void qd_cib_report(struct qd_cib *c, enum 
 							 struct qd_xml *e, const char *format, ...);
 /* `words` are separated by blanks. Letter case is ignored. */
 bool qd_cib_is_among(const char *word, const char *words);
-bool qd_cib_is_true(const char *text);
+bool qd_cib_boolean(struct qd_cib *c, struct qd_xml *e, const char *text);
 int32_t qd_cib_score(struct qd_cib *c, struct qd_xml *e, const char *text);
 int32_t qd_cib_score_add(int32_t a, int32_t b);
 int64_t qd_cib_duration_ms(struct qd_cib *c, struct qd_xml *e, const char *text);

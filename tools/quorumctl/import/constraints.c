@@ -18,14 +18,31 @@ struct constraint {
 	bool reversed; /* it orders stops */
 };
 
+static bool is_only_ping(struct qd_cib *c, struct qd_xml *top)
+{
+	bool found = false;
+	for (struct qd_xml *e = top; e < top + top->size; e++) {
+		if (!qd_xml_is(e, "primitive"))
+			continue;
+		const struct qd_cib_resource r = qd_cib_primitive(c, e);
+		if (!qd_cib_is_ping(&r))
+			return false;
+		found = true;
+	}
+	return found;
+}
+
 static void add_resource(const struct constraint *k, struct operand *to, const char *id)
 {
 	struct qd_cib *c = k->c;
-	const struct qd_xml *e = qd_xml_find(&c->document, id);
+	struct qd_xml *e = qd_xml_find(&c->document, id);
 	if (e == NULL || !qd_cib_is_among(e->name, "primitive group clone master bundle template")) {
 		qd_cib_report(c, QD_CIB_DIFFERS, k->xml, "\"%s\" is no resource, and is left out", id);
 		return;
 	}
+	if (is_only_ping(c, e))
+		qd_cib_report(c, QD_CIB_DIFFERS, k->xml, "%s becomes a check on every node, and is left out",
+			      id);
 	for (uint32_t i = 0; i < c->resource_count; i++) {
 		const struct qd_cib_resource *r = &c->resources[i];
 		const struct qd_cib_group *g = &c->groups[r->group];
@@ -33,6 +50,9 @@ static void add_resource(const struct constraint *k, struct operand *to, const c
 			continue;
 		if (e != g->xml && e != g->inner && g->count > 1)
 			qd_cib_report(c, QD_CIB_DIFFERS, k->xml, "it applies to the whole group of %s", id);
+		else if (e != g->xml && g->farm)
+			qd_cib_report(c, QD_CIB_DIFFERS, k->xml,
+				      "it applies to the clone of %s; Pacemaker may ignore it", id);
 		qd_groups_set_add(&to->groups, r->group);
 		to->lowest = to->lowest == 0 || i < to->lowest ? i + 1 : to->lowest;
 		to->highest = i >= to->highest ? i + 1 : to->highest;
@@ -92,7 +112,10 @@ static void read_rule(struct qd_cib *c, const struct operand *o, struct qd_xml *
 	score = holds ? score : 0;
 	if (c->ping == NULL)
 		return;
-	const int32_t with_none = score_with(c, rule, node, 0), with_one = score_with(c, rule, node, 1);
+	const int32_t with_none = score_with(c, rule, node, 0);
+	uint32_t least = 1;
+	while (least < QD_CIB_PINGS_MAX && score_with(c, rule, node, least) < (score < 0 ? score : 0))
+		least++;
 	if (with_none > score)
 		qd_cib_report(c, QD_CIB_REFUSED, rule, "it prefers a node whose pings are not answered");
 	else if (with_none < score && with_none != -QD_CIB_INFINITY)
@@ -106,7 +129,7 @@ static void read_rule(struct qd_cib *c, const struct operand *o, struct qd_xml *
 			qd_cib_report(c, QD_CIB_REFUSED, rule, "%s depends on two ping resources; leave one",
 				      g->name);
 		g->ping = c->ping;
-		g->needs_all_pings = g->needs_all_pings || with_one == -QD_CIB_INFINITY;
+		g->pings = least > g->pings ? least : g->pings;
 	}
 }
 
@@ -175,11 +198,16 @@ static void relate(const struct constraint *k, const struct operand *a, const st
 	}
 }
 
-/* Returns all its members. In a sequential set, each depends on the one before. */
-static struct operand read_set(const struct constraint *k, struct qd_xml *set)
+/* The members that the sets before and behind a set are related to. */
+struct ends {
+	struct operand front, back;
+};
+
+/* In a sequential set, each depends on the one before. Only its ends are kept apart from other sets. */
+static struct ends read_set(const struct constraint *k, struct qd_xml *set)
 {
-	struct operand all = {0}, previous = {0};
-	const bool sequential = qd_cib_is_true(qd_xml_get(set, "sequential", "true"));
+	struct operand all = {0}, first = {0}, previous = {0};
+	const bool sequential = qd_cib_boolean(k->c, set, qd_xml_get(set, "sequential", "true"));
 	expect(k, set, "require-all", "true");
 	expect(k, set, "ordering", "group");
 	expect(k, set, "role", "Started");
@@ -190,9 +218,10 @@ static struct operand read_set(const struct constraint *k, struct qd_xml *set)
 		if (sequential)
 			relate(k, &one, k->relation == APART ? &all : &previous);
 		add_reference(k, &all, member, "id");
+		first = first.lowest != 0 ? first : one;
 		previous = one.lowest != 0 ? one : previous;
 	}
-	return all;
+	return sequential && k->relation == APART ? (struct ends){previous, first} : (struct ends){all, all};
 }
 
 static bool is_plural(const struct qd_cib *c, const struct operand *o)
@@ -224,10 +253,11 @@ static void read_operands(const struct constraint *k, const char *dependent, con
 			      "it applies to every pair of the resources on its two sides");
 	relate(k, &a, &b);
 	QD_XML_EACH (set, k->xml, "resource_set") {
-		b = read_set(k, set);
+		const struct ends ends = read_set(k, set);
+		b = ends.front;
 		/* A set starts after the one before it, but is placed with the one behind it. */
 		relate(k, k->relation == AFTER ? &b : &a, k->relation == AFTER ? &a : &b);
-		a = b.lowest != 0 ? b : a;
+		a = b.lowest != 0 ? ends.back : a;
 	}
 }
 
@@ -256,9 +286,13 @@ static void read_order(struct constraint *k)
 	if (mandatory) {
 		expect(k, k->xml, "first-action", k->reversed ? "stop" : "start");
 		expect(k, k->xml, "then-action", k->reversed ? "stop" : "start");
-		if (!qd_cib_is_true(qd_xml_get(k->xml, "symmetrical", "true")))
+		if (!qd_cib_boolean(k->c, k->xml, qd_xml_get(k->xml, "symmetrical", "true")))
 			qd_cib_report(k->c, QD_CIB_DIFFERS, k->xml,
 				      "symmetrical: `after` orders both starts and stops");
+		else if (k->reversed)
+			qd_cib_report(k->c, QD_CIB_DIFFERS, k->xml,
+				      "first-action: with `after`, %s also does not start without %s",
+				      qd_xml_get(k->xml, "first", ""), qd_xml_get(k->xml, "then", ""));
 	}
 	read_operands(k, "then", "first", mandatory ? NULL : "an optional or serializing order");
 }

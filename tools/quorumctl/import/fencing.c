@@ -213,6 +213,16 @@ static void report_unfenced(struct qd_cib *c, const struct qd_cib_resource *r)
 			      "ocf:quorumd:disk with all its disks");
 }
 
+static bool has_group_without_disks(struct qd_cib *c)
+{
+	for (uint32_t i = 0; i < c->group_count; i++) {
+		const struct qd_cib_group *g = &c->groups[i];
+		if (g->home == i && !g->farm && g->disks[0] == '\0' && !has_own_disk(c, g))
+			return true;
+	}
+	return false;
+}
+
 static void read_agent(struct qd_cib *c, const struct qd_cib_resource *r)
 {
 	const char *type = qd_cib_agent(r, "type");
@@ -227,7 +237,7 @@ static void read_agent(struct qd_cib *c, const struct qd_cib_resource *r)
 	}
 	const char *list = qd_cib_parameter(c, r, "devices", "");
 	list += strspn(list, SEPARATORS);
-	if (*list == '\0' && !is_on_node(c))
+	if (*list == '\0' && has_group_without_disks(c))
 		qd_cib_report(c, QD_CIB_FENCING, r->xml,
 			      "it lists no devices; add an ocf:quorumd:disk to each group with shared disks");
 	for (; *list != '\0'; list += strspn(list, SEPARATORS)) {
@@ -261,7 +271,8 @@ void qd_cib_read_fencing(struct qd_cib *c)
 			report_unfenced(c, r);
 	const char *timeout = qd_cib_property(c, "fencing-watchdog-timeout",
 					      qd_cib_property(c, "stonith-watchdog-timeout", "0"));
-	if (qd_cib_is_true(qd_cib_property(c, "have-watchdog", "")) || !qd_cib_is_among(timeout, "0 0s"))
+	if (qd_cib_boolean(c, c->properties, qd_cib_property(c, "have-watchdog", "")) ||
+	    !qd_cib_is_among(timeout, "0 0s"))
 		qd_cib_report(c, QD_CIB_FENCING, c->properties,
 			      "sbd's watchdog is not imported; set `watchdog: required` on every node");
 	const char *policy = qd_cib_property(c, "no-quorum-policy", "stop");

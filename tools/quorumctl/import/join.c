@@ -50,16 +50,22 @@ static bool brings_wait(const struct qd_cib *c, const uint32_t *units, uint32_t 
 	return false;
 }
 
+/* In either direction. */
+static bool is_apart(const struct qd_cib *c, uint32_t home, uint32_t other)
+{
+	const struct qd_groups_set own = qd_cib_joined(c, home, offsetof(struct qd_cib_group, apart));
+	const struct qd_groups_set back = qd_cib_joined(c, other, offsetof(struct qd_cib_group, apart));
+	return qd_groups_set_has(&own, other) || qd_groups_set_has(&back, home);
+}
+
 static bool may_join(const struct qd_cib *c, uint32_t user, uint32_t base)
 {
-	const struct qd_groups_set apart = qd_cib_joined(c, user, offsetof(struct qd_cib_group, apart));
-	const struct qd_groups_set back = qd_cib_joined(c, base, offsetof(struct qd_cib_group, apart));
 	uint32_t count = 1; /* its disks */
 	for (uint32_t i = 0; i < c->group_count; i++)
 		count += c->groups[i].home == user || c->groups[i].home == base ? c->groups[i].count : 0;
 	return count <= QD_RESOURCES_MAX && (c->groups[user].owners & c->groups[base].owners) != 0 &&
-	       !qd_groups_set_has(&apart, base) && !qd_groups_set_has(&back, user) &&
-	       !has_group_between(c, user, base) && !has_group_between(c, base, user);
+	       !is_apart(c, user, base) && !has_group_between(c, user, base) &&
+	       !has_group_between(c, base, user);
 }
 
 static void join(struct qd_cib *c, uint32_t user, uint32_t base)
@@ -69,6 +75,11 @@ static void join(struct qd_cib *c, uint32_t user, uint32_t base)
 	if ((to->owners & ~g->owners) != 0)
 		qd_cib_report(c, QD_CIB_DIFFERS, g->xml,
 			      "it becomes part of %s, which then runs only where both may", to->name);
+	for (uint32_t i = 0; i < c->group_count; i++)
+		if (c->groups[i].home == i && is_apart(c, user, i) && !is_apart(c, base, i))
+			qd_cib_report(c, QD_CIB_DIFFERS, g->xml,
+				      "it becomes part of %s, which is then kept apart from %s, too",
+				      to->name, c->groups[i].name);
 	to->owners &= g->owners;
 	to->priority = g->priority > to->priority ? g->priority : to->priority;
 	for (uint32_t i = 0; i < c->group_count; i++)

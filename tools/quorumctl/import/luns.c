@@ -25,9 +25,10 @@ static json_t *ask(const char *const *argv)
 /* One row for each device and each of its parents. */
 static const json_t *devices_of(struct qd_luns *luns)
 {
-	static const char *const argv[] = {"lsblk",   "--json",	  "--list",
-					   "--paths", "--output", "NAME,KNAME,PKNAME,FSTYPE,LABEL,UUID,WWN",
-					   NULL};
+	static const char *const argv[] = {
+		"lsblk",   "--json",   "--list",
+		"--paths", "--output", "NAME,KNAME,PKNAME,FSTYPE,LABEL,UUID,PARTLABEL,PARTUUID,WWN",
+		NULL};
 	if (luns->devices == NULL)
 		luns->devices = ask(argv);
 	return json_object_get(luns->devices, "blockdevices");
@@ -83,11 +84,9 @@ static void add_volume_group(struct qd_luns *luns, const char *name, json_t *fou
 static void add_device(struct qd_luns *luns, const char *name, json_t *found)
 {
 	char group[NAME_MAX + 1];
-	const size_t tag = strcspn(name, "= ") + 1;
-	if (strncmp(name, "UUID=", tag) == 0 || strncmp(name, "-U ", tag) == 0)
-		add_rows(luns, "uuid", name + tag, NULL, found);
-	else if (strncmp(name, "LABEL=", tag) == 0 || strncmp(name, "-L ", tag) == 0)
-		add_rows(luns, "label", name + tag, NULL, found);
+	const char *value = NULL, *tag = qd_conf_device_tag(name, &value);
+	if (tag != NULL)
+		add_rows(luns, tag, value, NULL, found);
 	else
 		add_path(luns, name, found);
 	qd_conf_volume_group_of(name, group, sizeof(group)); /* a volume that is not active has no row */

@@ -135,12 +135,12 @@ static void read_node(struct qd_cib *c, struct qd_xml *e)
 	id = id != 0 ? id : ++c->node_count;
 	c->nodes[id].name = name;
 	c->nodes[id].xml = e;
-	if (qd_cib_is_true(qd_cib_value(c, e, "instance_attributes", "standby", ""))) {
+	if (qd_cib_boolean(c, e, qd_cib_value(c, e, "instance_attributes", "standby", ""))) {
 		c->nodes[id].paused = "drain";
 		qd_cib_report(c, QD_CIB_DIFFERS, e,
 			      "standby becomes a drain, which does not stop a group that has no other node");
 	}
-	if (qd_cib_is_true(qd_cib_value(c, e, "instance_attributes", "maintenance", ""))) {
+	if (qd_cib_boolean(c, e, qd_cib_value(c, e, "instance_attributes", "maintenance", ""))) {
 		c->nodes[id].paused = "on";
 		qd_cib_report(c, QD_CIB_DIFFERS, e, "maintenance becomes a pause; its groups are managed");
 	}

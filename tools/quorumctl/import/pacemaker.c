@@ -27,7 +27,8 @@ static void report_attributes(struct qd_cib *c, struct qd_xml *e)
 	for (size_t i = 0; e->attributes[i] != NULL; i += 2) {
 		const char *name = pair ? qd_xml_get(e, "name", "") : e->attributes[i];
 		if ((read >> i / 2 & 1) != 0 || qd_cib_is_among(name, "description " IRRELEVANT) ||
-		    (qd_cib_is_among(name, USUALLY_OFF) && !qd_cib_is_true(e->attributes[i + 1])))
+		    (qd_cib_is_among(name, USUALLY_OFF) &&
+		     qd_cib_is_among(e->attributes[i + 1], QD_CIB_FALSE)))
 			continue;
 		qd_cib_report(c, QD_CIB_DIFFERS, e, "%s is not imported",
 			      name); /* its value may be a secret */

@@ -33,9 +33,6 @@ static void propagate(struct qd_cib *c, uint32_t i, uint32_t *units)
 	struct qd_cib_group *g = &c->groups[i];
 	for (uint32_t k = 0; k < c->group_count; k++) {
 		struct qd_cib_group *primary = &c->groups[k];
-		if (qd_groups_set_has(&g->apart, k) && !qd_groups_set_has(&primary->apart, i) &&
-		    primary->priority <= g->priority)
-			primary->priority = g->priority + 1;
 		if (!qd_groups_set_has(&g->with, k))
 			continue;
 		g->owners &= primary->owners;
@@ -46,6 +43,19 @@ static void propagate(struct qd_cib *c, uint32_t i, uint32_t *units)
 		}
 		if (!primary->farm)
 			units[i] = units[k] = units[i] < units[k] ? units[i] : units[k];
+	}
+}
+
+/* Of two groups that are kept apart, the one that the constraint depends on gets the last node. */
+static void raise_primaries(struct qd_cib *c, uint32_t i)
+{
+	const struct qd_groups_set *apart = &c->groups[i].apart;
+	const struct qd_cib_group *home = &c->groups[c->groups[i].home];
+	for (uint32_t k = qd_groups_set_next(apart, 0); k < QD_GROUPS_MAX;
+	     k = qd_groups_set_next(apart, k + 1)) {
+		struct qd_cib_group *primary = &c->groups[c->groups[k].home];
+		if (!qd_groups_set_has(&c->groups[k].apart, i) && primary->priority <= home->priority)
+			primary->priority = home->priority + 1;
 	}
 }
 
@@ -76,7 +86,8 @@ static bool is_ordered(const struct qd_cib *c, const struct qd_cib_group *g, con
 static void settle_relations(struct qd_cib *c, struct qd_cib_group *g)
 {
 	struct qd_groups_set together = {{0}};
-	const bool interleaved = g->farm && qd_cib_is_true(qd_cib_meta(c, g->xml, "interleave", ""));
+	const bool interleaved =
+		g->farm && qd_cib_boolean(c, g->xml, qd_cib_meta(c, g->xml, "interleave", ""));
 	for (uint32_t k = 0; k < c->group_count; k++) {
 		const struct qd_cib_group *other = &c->groups[k];
 		const bool with = qd_groups_set_has(&g->with, k), after = qd_groups_set_has(&g->after, k);
@@ -153,8 +164,10 @@ static void set_preferred(struct qd_cib *c, uint32_t i, const uint32_t *units)
 void qd_cib_place(struct qd_cib *c)
 {
 	uint32_t units[QD_GROUPS_MAX] = {0};
-	const bool symmetric = qd_cib_is_true(qd_cib_property(c, "symmetric-cluster", "true"));
-	const bool all_stopped = qd_cib_is_true(qd_cib_property(c, "stop-all-resources", ""));
+	const bool symmetric =
+		qd_cib_boolean(c, c->properties, qd_cib_property(c, "symmetric-cluster", "true"));
+	const bool all_stopped =
+		qd_cib_boolean(c, c->properties, qd_cib_property(c, "stop-all-resources", ""));
 	for (uint32_t i = 0; i < c->group_count; i++) {
 		units[i] = i;
 		c->groups[i].stopped = c->groups[i].stopped || all_stopped;
@@ -164,6 +177,9 @@ void qd_cib_place(struct qd_cib *c)
 		for (uint32_t i = 0; i < c->group_count; i++)
 			propagate(c, i, units);
 	qd_cib_join(c, units);
+	for (uint32_t step = 0; step < c->group_count; step++)
+		for (uint32_t i = 0; i < c->group_count; i++)
+			raise_primaries(c, i);
 	for (uint32_t i = 0; i < c->group_count; i++) {
 		struct qd_cib_group *g = &c->groups[i];
 		settle_relations(c, g);

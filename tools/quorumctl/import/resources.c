@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Every primitive, group and clone at the top of <resources> becomes one group. */
 #include "ocf/meta.h"
+#include "tools/quorumctl/ctl.h"
 #include "tools/quorumctl/import/cib.h"
 
 #include <string.h>
@@ -39,14 +40,41 @@ static void check_agent(struct qd_cib *c, const struct qd_cib_resource *r)
 		qd_cib_report(c, QD_CIB_REFUSED, r->xml, "remote-node: quorumd has no guest nodes");
 }
 
+/* The rules that test its attribute become checks, which have times of their own. */
+static void read_ping(struct qd_cib *c, const struct qd_cib_resource *r)
+{
+	static const struct {
+		const char *name, *usual;
+	} parameters[] = {{"dampen", "5s 5"},
+			  {"attempts", "3"},
+			  {"timeout", ""},
+			  {"options", ""},
+			  {"failure_score", "0"}};
+	for (size_t i = 0; i < QD_COUNT(parameters); i++) {
+		const char *value = qd_cib_parameter(c, r, parameters[i].name, "");
+		if (value[0] != '\0' && !qd_cib_is_among(value, parameters[i].usual))
+			qd_cib_report(
+				c, QD_CIB_DIFFERS, r->xml,
+				"%s is not imported: check_ping fails after 5 seconds without an answer",
+				parameters[i].name);
+	}
+	if (r->stopped)
+		qd_cib_report(c, QD_CIB_DIFFERS, r->xml,
+			      "it is stopped, but the groups that test its attribute will run where their "
+			      "pings are answered");
+	qd_xml_skip(r->xml);
+	qd_xml_skip(r->template);
+}
+
 static void read_primitive(struct qd_cib *c, struct qd_cib_group *g, struct qd_xml *e)
 {
 	struct qd_cib_resource r = qd_cib_primitive(c, e);
 	if (strcmp(qd_cib_agent(&r, "class"), "stonith") == 0)
 		return;
-	if (qd_cib_is_ping(&r)) { /* the rules that test its attribute become checks */
-		qd_xml_skip(e);
-		qd_xml_skip(r.template);
+	r.group = c->group_count;
+	r.stopped = qd_cib_is_among(qd_cib_inherited(c, &r, "target-role", ""), "Stopped");
+	if (qd_cib_is_ping(&r)) {
+		read_ping(c, &r);
 		return;
 	}
 	if (c->resource_count == QD_TABLE_RESOURCES_MAX || g->count == QD_RESOURCES_MAX) {
@@ -55,32 +83,38 @@ static void read_primitive(struct qd_cib *c, struct qd_cib_group *g, struct qd_x
 			      QD_RESOURCES_MAX, QD_TABLE_RESOURCES_MAX);
 		return;
 	}
-	r.group = c->group_count;
-	r.stopped = qd_cib_is_among(qd_cib_inherited(c, &r, "target-role", ""), "Stopped");
+	/* Even without an order, each member is placed with the one before it. */
+	r.stopped = r.stopped || (!g->ordered && g->count > 0 && c->resources[c->resource_count - 1].stopped);
 	check_agent(c, &r);
-	const bool maintenance = qd_cib_is_true(qd_cib_inherited(c, &r, "maintenance", ""));
-	if (!qd_cib_is_true(qd_cib_inherited(c, &r, "is-managed", "true")) || maintenance)
+	const char *managed = qd_cib_inherited(c, &r, "is-managed", "default");
+	if (qd_cib_boolean(c, e, qd_cib_inherited(c, &r, "maintenance", "")) ||
+	    !(qd_cib_is_among(managed, "default") || qd_cib_boolean(c, e, managed)))
 		qd_cib_report(c, QD_CIB_DIFFERS, e, "it is unmanaged, but quorumd will start and stop it");
 	g->stickiness = qd_cib_score_add(
 		g->stickiness, qd_cib_score(c, e, qd_cib_inherited(c, &r, "resource-stickiness", "0")));
 	const int32_t priority = qd_cib_score(c, e, qd_cib_inherited(c, &r, "priority", "0"));
 	g->priority = g->count == 0 || priority > g->priority ? priority : g->priority;
-	g->stopped = g->count == 0 ? r.stopped : g->stopped && (g->ordered || r.stopped);
+	g->stopped = g->count == 0 ? r.stopped : g->stopped;
 	c->resources[c->resource_count++] = r;
 	g->count++;
 }
 
 static void check_clone(struct qd_cib *c, struct qd_xml *e)
 {
-	if (qd_xml_is(e, "master") || qd_cib_is_true(qd_cib_meta(c, e, "promotable", "")))
+	if (qd_xml_is(e, "master") || qd_cib_boolean(c, e, qd_cib_meta(c, e, "promotable", "")))
 		qd_cib_report(c, QD_CIB_REFUSED, e, "quorumd has no promotable clones");
-	if (qd_cib_is_true(qd_cib_meta(c, e, "globally-unique", "")) ||
+	if (qd_cib_boolean(c, e, qd_cib_meta(c, e, "globally-unique", "")) ||
 	    qd_cib_score(c, e, qd_cib_meta(c, e, "clone-node-max", "1")) != 1)
 		qd_cib_report(
 			c, QD_CIB_REFUSED, e,
 			"globally-unique, clone-node-max: a farm has one identical instance on each node");
-	if (qd_cib_is_true(qd_cib_meta(c, e, "notify", "")))
+	if (qd_cib_boolean(c, e, qd_cib_meta(c, e, "notify", "")))
 		qd_cib_report(c, QD_CIB_DIFFERS, e, "notify: its agents get no notifications");
+}
+
+static bool is_disabled(struct qd_cib *c, struct qd_xml *e)
+{
+	return qd_cib_is_among(qd_cib_meta(c, e, "target-role", ""), "Stopped");
 }
 
 static void read_group(struct qd_cib *c, struct qd_xml *e)
@@ -94,8 +128,8 @@ static void read_group(struct qd_cib *c, struct qd_xml *e)
 				   .home = c->group_count,
 				   .farm = qd_cib_is_among(e->name, "clone master")};
 	if (qd_xml_is(g->inner, "group")) {
-		g->ordered = qd_cib_is_true(qd_cib_meta(c, g->inner, "ordered", "true"));
-		if (!qd_cib_is_true(qd_cib_meta(c, g->inner, "collocated", "true")))
+		g->ordered = qd_cib_boolean(c, g->inner, qd_cib_meta(c, g->inner, "ordered", "true"));
+		if (!qd_cib_boolean(c, g->inner, qd_cib_meta(c, g->inner, "collocated", "true")))
 			qd_cib_report(c, QD_CIB_REFUSED, g->inner, "collocated: a group runs on one node");
 	}
 	if (qd_xml_is(e, "primitive"))
@@ -114,8 +148,15 @@ static void read_group(struct qd_cib *c, struct qd_xml *e)
 		all = all && c->resources[i].stopped;
 	for (uint32_t i = g->first; all && i < c->resource_count; i++)
 		c->resources[i].stopped = false;
-	g->stopped = g->stopped || (e != c->resources[g->first].xml &&
-				    qd_cib_is_among(qd_cib_meta(c, e, "target-role", ""), "Stopped"));
+	if (!g->stopped && (is_disabled(c, e) || is_disabled(c, g->inner))) {
+		g->stopped = true;
+		qd_cib_report(c, QD_CIB_DIFFERS, e,
+			      "it is written as stopped; Pacemaker may run members that have their own "
+			      "target-role");
+	}
+	if (!g->ordered && g->count > 1)
+		qd_cib_report(c, QD_CIB_DIFFERS, g->inner,
+			      "it is not ordered, so a member keeps running when an earlier one is stopped");
 	c->group_count++;
 }
 

@@ -94,12 +94,23 @@ static void read_monitor(struct qd_cib *c, struct qd_xml *op, int64_t interval_m
 		o->shortest_ms = interval_ms;
 }
 
+/* `op` NULL: that action has none, so only op_defaults applies. */
+static void check_on_fail(struct qd_cib *c, struct qd_xml *op, const char *action)
+{
+	const char *usual = qd_cib_is_among(action, "stop") ? "block" : "restart";
+	const char *on_fail = option_of(c, op, "on-fail", usual);
+	if (!qd_cib_is_among(on_fail, usual))
+		qd_cib_report(c, qd_cib_is_among(on_fail, "fence") ? QD_CIB_FENCING : QD_CIB_DIFFERS,
+			      op != NULL ? op : c->operation_defaults, "on-fail=%s is not imported for a %s",
+			      on_fail, action);
+}
+
 static void read_operation(struct qd_cib *c, struct qd_xml *op, struct operations *o)
 {
 	const char *name = qd_xml_get(op, "name", "");
 	const char *role = qd_xml_get(op, "role", "Started");
 	if (!qd_cib_is_among(name, "start stop monitor") ||
-	    !qd_cib_is_true(option_of(c, op, "enabled", "true"))) {
+	    !qd_cib_boolean(c, op, option_of(c, op, "enabled", "true"))) {
 		qd_xml_skip(op); /* it is never called */
 		return;
 	}
@@ -110,8 +121,6 @@ static void read_operation(struct qd_cib *c, struct qd_xml *op, struct operation
 	}
 	const int64_t timeout_ms = qd_cib_duration_ms(c, op, option_of(c, op, "timeout", "20s"));
 	const int64_t interval_ms = qd_cib_duration_ms(c, op, qd_xml_get(op, "interval", "0"));
-	const char *usual = qd_cib_is_among(name, "stop") ? "block" : "restart";
-	const char *on_fail = option_of(c, op, "on-fail", usual);
 	if (qd_cib_is_among(name, "start")) {
 		o->start_ms = timeout_ms;
 	} else if (qd_cib_is_among(name, "stop")) {
@@ -120,11 +129,10 @@ static void read_operation(struct qd_cib *c, struct qd_xml *op, struct operation
 		o->check_ms = timeout_ms > o->check_ms ? timeout_ms : o->check_ms;
 		read_monitor(c, op, interval_ms, o);
 	}
-	if (qd_cib_is_among(name, "monitor") && qd_cib_is_among(on_fail, "stop"))
+	if (qd_cib_is_among(name, "monitor") && qd_cib_is_among(option_of(c, op, "on-fail", ""), "stop"))
 		o->stops = true;
-	else if (!qd_cib_is_among(on_fail, usual))
-		qd_cib_report(c, qd_cib_is_among(on_fail, "fence") ? QD_CIB_FENCING : QD_CIB_DIFFERS, op,
-			      "on-fail=%s is not imported", on_fail);
+	else
+		check_on_fail(c, op, name);
 }
 
 /* Returns whether a failed monitor only stops it. */
@@ -140,6 +148,10 @@ static bool write_operations(struct qd_cib *c, struct qd_yaml *y, const struct q
 	list = qd_cib_resolve(c, qd_xml_next(r->xml, "operations", NULL));
 	QD_XML_EACH (op, list, "op")
 		read_operation(c, op, &own);
+	if (own.start_ms == 0)
+		check_on_fail(c, NULL, "start");
+	if (own.stop_ms == 0)
+		check_on_fail(c, NULL, "stop");
 	const struct operations *o = own.check_ms != 0 || own.longest_ms != 0 ? &own : &inherited;
 	write_duration(y, INDENT "start_timeout", own.start_ms != 0 ? own.start_ms : usual_ms);
 	write_duration(y, INDENT "stop_timeout", own.stop_ms != 0 ? own.stop_ms : usual_ms);
@@ -183,8 +195,7 @@ static void write_ping(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib_
 	const char *list = qd_cib_parameter(c, &ping, "host_list", "");
 	uint32_t count = 0;
 	qd_yaml_add(y, INDENT "check_ping: [");
-	for (list += strspn(list, " "); *list != '\0' && count < (g->needs_all_pings ? QD_CIB_PINGS_MAX : 1);
-	     list += strspn(list, " ")) {
+	for (list += strspn(list, " "); *list != '\0' && count < g->pings; list += strspn(list, " ")) {
 		char host[QD_CONF_FILE_MAX];
 		(void)snprintf(host, sizeof(host), "%.*s", (int)strcspn(list, " "), list);
 		write_text(y, count++ > 0 ? ", " : "", host, "");
@@ -201,7 +212,9 @@ static void write_ping(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib_
 static void write_reactions(struct qd_cib *c, struct qd_yaml *y, bool stops, bool pings)
 {
 	const char *const rules[] = {
-		qd_cib_is_true(qd_cib_property(c, "start-failure-is-fatal", "true")) ? "start: move" : NULL,
+		qd_cib_boolean(c, c->properties, qd_cib_property(c, "start-failure-is-fatal", "true"))
+			? "start: move"
+			: NULL,
 		stops ? "monitor: stop" : NULL, pings ? "check_ping: move" : NULL};
 	uint32_t count = 0;
 	for (size_t i = 0; i < QD_COUNT(rules); i++)
