@@ -360,7 +360,7 @@ static enum MHD_Result begin_stream(struct qd_http *h, struct qd_exchange *x)
 	return qd_exchange_stream(x, &h->stream);
 }
 
-static enum MHD_Result begin(struct qd_http *h, struct qd_exchange *x, const char *url)
+static enum MHD_Result begin(struct qd_http *h, struct qd_exchange *x, const char *url, bool changes)
 {
 	if (qd_exchange_is_roots(x->kind) && h->whom != QD_HTTP_FOR_ROOT)
 		refuse(h, x, MHD_HTTP_FORBIDDEN, "forbidden",
@@ -372,6 +372,9 @@ static enum MHD_Result begin(struct qd_http *h, struct qd_exchange *x, const cha
 			"expected /v1/status, /v1/why, /v1/events, /v1/log, /v1/config, "
 			"/v1/config/history, /v1/group, /v1/groups, /v1/history, /v1/handover, "
 			"/v1/quorum/force, /health, /ready/GROUP, /metrics, or an order of http-api.md");
+	else if (changes && MHD_get_connection_values(x->connection, MHD_GET_ARGUMENT_KIND, NULL, NULL) > 0)
+		refuse(h, x, MHD_HTTP_BAD_REQUEST, "invalid",
+		       "expected the arguments in the body, found a query in the URL");
 	else if (x->kind == QD_EXCHANGE_EVENTS)
 		return begin_stream(h, x);
 	else if (x->kind == QD_EXCHANGE_ORDER)
@@ -425,7 +428,7 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
 			x->takes_text
 				? "expected a body of at most 8 MiB, with a configuration of less than 1 MiB"
 				: "expected a body of at most 512 bytes");
-	return begin(h, x, url);
+	return begin(h, x, url, strcmp(method, "POST") == 0);
 }
 
 static void on_completed(void *context, struct MHD_Connection *connection, void **place,

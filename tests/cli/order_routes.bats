@@ -53,6 +53,28 @@ is_as_typed() {
   ctl 1 config show | cmp - "$T/body"
 }
 
+@test "a key that a route does not know, or a query, is refused and has no effect" {
+  before=$(ctl 1 group list --json | gojq -c '[.. | .token? // empty]')
+  [ "$before" != '[]' ]
+  while read -r route body; do
+    [ "$route $(order 1 "$route" "$body")" = "$route 400 invalid" ]
+  done <<'END'
+groups/web/move {"dry_run": true}
+groups/web/move {"too": "alpha"}
+groups/web/fail {"resource": "server", "dry_run": true}
+groups/web/reset {"resorce": "server"}
+groups/web/restart {"resorce": "server"}
+nodes/beta/stop {"dry_run": true}
+handover {"node": "alpha"}
+quorum/force {"confirm": "the others are off", "dry_run": true}
+config {"from": {"epoch": 0, "version": 0}, "text": "cluster: demo", "dry_run": true}
+groups/web/move?to=beta {}
+groups/web/stop?dry_run=true {}
+END
+  is_as_typed
+  [ "$(ctl 1 group list --json | gojq -c '[.. | .token? // empty]')" = "$before" ]
+}
+
 @test "every order and its reverse, by the bare API, and by quorumctl before an older one" {
   [ "$(order 2 groups/mail/stop '{"dry_run": true}')" = '200 done' ]
   [ "$(gojq -c '[.changed, .differences]' "$T/answer")" = '[false,[{"key":"groups.mail.wanted","new":"offline","old":"online"}]]' ]

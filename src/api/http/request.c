@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 enum {
+	KEYS_MAX = 3, /* of a body: those of /v1/config */
 	WAIT_MAX_S = 20,
 	US_A_SECOND = 1000000,
 };
@@ -104,9 +105,9 @@ static uint32_t node_of(const struct qd_control_snapshot *s, const char *name)
 static bool read_node(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
 		      struct qd_request *out, struct qd_request_problem *problem)
 {
-	json_t *body = json_loadb(x->upload, x->upload_len, 0, NULL);
+	json_t *body = qd_exchange_arguments(x);
 	const json_t *v = json_object_get(body, "to");
-	bool good = x->upload_len == 0 || json_is_object(body);
+	bool good = json_is_object(body);
 	if (json_is_integer(v)) {
 		json_int_t id = json_integer_value(v);
 		good = id >= QD_NODE_ID_MIN && id <= QD_NODE_ID_MAX;
@@ -129,11 +130,11 @@ static bool read_node_order(const struct qd_exchange *x, const struct qd_control
 			    struct qd_request *out, struct qd_request_problem *problem)
 {
 	json_t *body = qd_exchange_arguments(x);
-	const bool is_empty = json_is_object(body) && json_object_size(body) == 0;
+	const bool is_object = json_is_object(body);
 	json_decref(body);
 	memset(out->control.group, 0, sizeof(out->control.group));
 	out->control.to = node_of(snapshot, x->group);
-	if (!is_empty) /* with a key such as dry_run, its sender does not expect an effect */
+	if (!is_object)
 		return problem_is(problem, MHD_HTTP_BAD_REQUEST, "invalid", "expected no arguments");
 	return out->control.to != 0 || problem_is(problem, MHD_HTTP_NOT_FOUND, "no-such-node",
 						  "the configuration has no node of that name");
@@ -143,15 +144,12 @@ static bool read_node_order(const struct qd_exchange *x, const struct qd_control
 static bool read_resource(const struct qd_exchange *x, struct qd_request *out,
 			  struct qd_request_problem *problem)
 {
-	json_t *body = json_loadb(x->upload, x->upload_len, 0, NULL);
+	json_t *body = qd_exchange_arguments(x);
 	const json_t *v = json_object_get(body, "resource");
 	const char *name = json_string_value(v);
-	/* With a key such as dry_run, its sender does not expect an effect. */
 	const bool restarts = x->kind == QD_EXCHANGE_GROUPS_RESTART;
-	const bool one = name != NULL && name[0] != '\0' && strlen(name) < sizeof(out->control.resource) &&
-			 (!restarts || json_object_size(body) == 1);
-	const bool none = v == NULL && (x->upload_len == 0 || json_is_object(body)) &&
-			  (x->kind == QD_EXCHANGE_GROUPS_RESET || (restarts && json_object_size(body) == 0));
+	const bool one = name != NULL && name[0] != '\0' && strlen(name) < sizeof(out->control.resource);
+	const bool none = v == NULL && json_is_object(body) && x->kind != QD_EXCHANGE_GROUPS_FAIL;
 	if (one) {
 		out->control.ask = restarts ? QD_ASK_RESTART : QD_ASK_RESOURCE_ORDER;
 		memcpy(out->control.resource, name, strlen(name));
@@ -167,7 +165,7 @@ static bool read_resource(const struct qd_exchange *x, struct qd_request *out,
 static bool read_change(const struct qd_exchange *x, struct qd_request *out,
 			struct qd_request_problem *problem)
 {
-	json_t *body = json_loadb(x->upload, x->upload_len, 0, NULL);
+	json_t *body = qd_exchange_arguments(x);
 	const json_t *from = json_object_get(body, "from");
 	const json_t *epoch = json_object_get(from, "epoch");
 	const json_t *version = json_object_get(from, "version");
@@ -198,7 +196,7 @@ static bool read_change(const struct qd_exchange *x, struct qd_request *out,
 static bool read_force(const struct qd_exchange *x, struct qd_request *out,
 		       struct qd_request_problem *problem)
 {
-	json_t *body = json_loadb(x->upload, x->upload_len, 0, NULL);
+	json_t *body = qd_exchange_arguments(x);
 	const char *text = json_string_value(json_object_get(body, "confirm"));
 	const bool good = text != NULL && strcmp(text, CONFIRMATION) == 0;
 	json_decref(body);
@@ -208,6 +206,34 @@ static bool read_force(const struct qd_exchange *x, struct qd_request *out,
 				  "that they are");
 	out->control.since = qd_clock_unix_ms() / 1000;
 	return true;
+}
+
+/* With a key such as dry_run, or a mistyped one, the sender expects another effect. */
+static bool has_only_known_keys(const struct qd_exchange *x, struct qd_request_problem *problem)
+{
+	static const struct {
+		const char *keys[KEYS_MAX], *text;
+	} bodies[QD_EXCHANGE_COUNT] = {
+		[QD_EXCHANGE_HANDOVER] = {{"to"}, "expected no other key than \"to\""},
+		[QD_EXCHANGE_GROUPS_MOVE] = {{"to"}, "expected no other key than \"to\""},
+		[QD_EXCHANGE_GROUPS_RESET] = {{"resource"}, "expected no other key than \"resource\""},
+		[QD_EXCHANGE_GROUPS_FAIL] = {{"resource"}, "expected no other key than \"resource\""},
+		[QD_EXCHANGE_GROUPS_RESTART] = {{"resource"}, "expected no other key than \"resource\""},
+		[QD_EXCHANGE_NODE_RESTART] = {{NULL}, "expected no arguments"},
+		[QD_EXCHANGE_NODE_STOP] = {{NULL}, "expected no arguments"},
+		[QD_EXCHANGE_CHANGE] = {{"from", "text", "is_off"},
+					"expected no other keys than \"from\", \"text\" and \"is_off\""},
+		[QD_EXCHANGE_FORCE] = {{"confirm"}, "expected no other key than \"confirm\""},
+	};
+	if (bodies[x->kind].text == NULL)
+		return true;
+	json_t *body = qd_exchange_arguments(x);
+	size_t known = 0;
+	for (size_t i = 0; i < KEYS_MAX && bodies[x->kind].keys[i] != NULL; i++)
+		known += json_object_get(body, bodies[x->kind].keys[i]) != NULL ? 1 : 0;
+	const bool good = known == json_object_size(body);
+	json_decref(body);
+	return good || problem_is(problem, MHD_HTTP_BAD_REQUEST, "invalid", bodies[x->kind].text);
 }
 
 static const enum qd_control_ask ASKS[QD_EXCHANGE_COUNT] = {
@@ -297,7 +323,7 @@ bool qd_request_read(const struct qd_exchange *x, const struct qd_control_snapsh
 		     struct qd_request *out, struct qd_request_problem *problem)
 {
 	char order[QD_AUDIT_ORDER_MAX];
-	if (!read_request(x, snapshot, out, problem))
+	if (!has_only_known_keys(x, problem) || !read_request(x, snapshot, out, problem))
 		return false;
 	if (!qd_order_text(&out->control, snapshot, order))
 		return true;
