@@ -115,13 +115,24 @@ static size_t append(char *to, size_t at, size_t cap_bytes, const char *from, co
 	return at;
 }
 
+/* Behind the scheme. A URL whose scheme is missing or mistyped shows by its query. The end of `text`: it is no URL. */
+static const char *authority_of(const char *text)
+{
+	const char *p = text;
+	for (bool asks = false; *p != '\0'; p++) {
+		if (p[0] == ':' && p[1] == '/' && p[2] == '/')
+			return p + 3;
+		asks = asks || *p == '?';
+		if (asks && *p == '=')
+			return text;
+	}
+	return p;
+}
+
 bool qd_text_hide_url(const char *from, char *to, size_t cap_bytes)
 {
-	const char *begin = from, *host = NULL, *query = NULL;
+	const char *begin = authority_of(from), *host = NULL, *query = NULL;
 	qd_assert(cap_bytes > 0);
-	while (*begin != '\0' && !(begin[0] == ':' && begin[1] == '/' && begin[2] == '/'))
-		begin++;
-	begin += *begin != '\0' ? 3 : 0;
 	for (const char *p = begin; *p != '\0'; p++) {
 		host = *p == '@' ? p : host; /* a password may have any character */
 		query = query == NULL && (*p == '?' || *p == '#') ? p + 1 : query;

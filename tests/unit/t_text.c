@@ -83,6 +83,8 @@ static void secrets_of_a_url_are_hidden(void)
 		{"https://me:pw@web?token=Sesame", "https://***@web?***"},
 		{"https://web/?mail=a@b&token=Sesame", "https://***"},
 		{"https://me:p?w@web/", "https://***"},
+		{"htp:/web/health?token=Sesame", "htp:/web/health?***"},
+		{"web/health?token=Sesame&next=http://x/", "web/health?***"},
 		{"who?@where", "who?@where"},
 	};
 	for (size_t i = 0; i < UNIT_COUNT(cases); i++) {
