@@ -46,7 +46,7 @@ struct qd_author {
 };
 
 enum qd_audit_outcome {
-	QD_AUDIT_UNANSWERED = 0, /* under way, or its node has ended before the answer */
+	QD_AUDIT_UNANSWERED = 0, /* under way, or nobody knows whether it was executed */
 	QD_AUDIT_REFUSED,
 	QD_AUDIT_DONE,
 	QD_AUDIT_OUTCOME_COUNT,

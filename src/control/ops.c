@@ -88,17 +88,23 @@ static void release(struct qd_control_operation *o)
 	o->client = NULL;
 }
 
-static void answer(struct qd_control_server *s, struct qd_control_operation *o,
-		   const struct qd_control_reply *reply)
+static void send_answer(struct qd_control_server *s, struct qd_control_operation *o,
+			const struct qd_control_reply *reply)
 {
 	struct qd_control_client *c = o->client;
-	if (o->is_order)
-		record_outcome(s, &o->entry, reply);
 	release(o);
 	if (o->remote.reply != NULL)
 		o->remote.reply(o->remote.context, reply);
 	else if (c != NULL)
 		send_reply(s, c, o->request.id, reply);
+}
+
+static void answer(struct qd_control_server *s, struct qd_control_operation *o,
+		   const struct qd_control_reply *reply)
+{
+	if (o->is_order)
+		record_outcome(s, &o->entry, reply);
+	send_answer(s, o, reply);
 }
 
 void qd_control_forget(struct qd_control_server *s, const struct qd_control_client *c)
@@ -356,6 +362,19 @@ void qd_control_server_refuse(struct qd_control_server *s, enum qd_reply reply, 
 	(void)vsnprintf(r.why, sizeof(r.why), format, args); /* what is cut off is the end of the fix */
 	va_end(args);
 	qd_control_server_answer(s, QD_ASK_CHANGE, &r);
+}
+
+void qd_control_server_leave_open(struct qd_control_server *s, const char *format, ...)
+{
+	struct qd_control_reply r = {.reply = QD_REPLY_FAILED};
+	struct qd_control_operation *o = under_way(s, QD_ASK_CHANGE);
+	va_list args;
+	va_start(args, format);
+	(void)vsnprintf(r.why, sizeof(r.why), format, args); /* likewise */
+	va_end(args);
+	if (o != NULL)
+		send_answer(s, o,
+			    o->remote.reply != NULL ? &(struct qd_control_reply){.reply = r.reply} : &r);
 }
 
 /* Ends a read with s->answer. `fd` goes beside it, and is closed; -1: none. */

@@ -13,6 +13,7 @@ struct qd_shell_orders {
 	struct qd_rpc_call call;
 	struct qd_rpc_request order;
 	struct qd_control_reply reply;
+	bool is_unanswered; /* the order may have reached `replier` */
 	uint32_t replier;
 };
 
@@ -127,10 +128,7 @@ static void on_answer(void *context, const struct qd_rpc_answer *a)
 	struct qd_shell_orders *o = s->orders;
 	if (o->order.reset)
 		return;
-	if (a->data == NULL || !qd_rpc_reply_decode(a->data, a->len_bytes, &o->reply))
-		o->reply = (struct qd_control_reply){
-			.reply = QD_REPLY_FAILED,
-			.why = "it has not answered: check before you repeat the order"};
+	o->is_unanswered = a->data == NULL || !qd_rpc_reply_decode(a->data, a->len_bytes, &o->reply);
 }
 
 static void on_ended(void *context, struct qd_mono now)
@@ -140,6 +138,10 @@ static void on_ended(void *context, struct qd_mono now)
 	(void)now;
 	if (o->order.reset && o->order.to == 0) /* the leader has counted the group's failures, too */
 		order_group(s, o->order.group, true, 0);
+	else if (o->is_unanswered)
+		qd_control_server_leave_open(
+			s->control, "node %s: it has not answered: check before you repeat the order",
+			s->conf.nodes[o->replier].name);
 	else if (o->reply.reply == QD_REPLY_DONE)
 		qd_control_server_reply(s->control, QD_REPLY_DONE);
 	else
@@ -154,6 +156,7 @@ static void order_resource(struct qd_shell *s, uint32_t replier, struct qd_rpc_r
 	const bool reset = order.reset;
 	o->order = order;
 	o->replier = replier;
+	o->is_unanswered = false;
 	o->call.limit = qd_span_ms(LIMIT_MS + (order.kind == QD_RPC_NODE_RESTART ? QD_VALIDATOR_MS : 0));
 	o->reply = (struct qd_control_reply){.reply = QD_REPLY_FAILED, .why = "it is not heard"};
 	if (reset) /* a node that is not reached keeps its failures */
