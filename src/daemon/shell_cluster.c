@@ -253,6 +253,7 @@ static void follow_addresses(struct qd_shell *s)
 {
 	qd_shell_net_configure(s->net, &s->conf, s->now);
 	qd_rpc_configure(s->rpc, s->now);
+	qd_validator_set_bound(s->validator, &s->conf);
 	notify_links(s);
 	notify_metrics(s);
 }
@@ -354,7 +355,7 @@ bool qd_shell_apply(struct qd_shell *s)
 		qd_shell_groups_unusable(s->groups, r->status != 0 ? r->groups : NULL);
 		if (r->status == 0) {
 			apply(s, name, &r->conf, &r->groups);
-			qd_validator_set_endpoints(s->validator, &s->conf, &r->conf);
+			qd_validator_set_agreed(s->validator, &r->conf);
 		} else {
 			r->groups = NULL;
 			refuse_stored(s, name, &r->messages);

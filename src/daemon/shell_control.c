@@ -69,7 +69,8 @@ int qd_shell_open_operator(struct qd_shell *s)
 		.execute = qd_shell_execute_forwarded,
 		.context = s,
 	};
-	qd_validator_set_endpoints(s->validator, &s->conf, &s->conf);
+	qd_validator_set_bound(s->validator, &s->conf);
+	qd_validator_set_agreed(s->validator, &s->conf);
 	s->precheck = qd_precheck_open(&precheck);
 	s->forward = qd_forward_open(&forward);
 	s->versions = qd_versions_open(s->rpc, &s->node);

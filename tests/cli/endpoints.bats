@@ -44,7 +44,7 @@ apply() {
 }
 
 is_unchanged() {
-  for n in 1 2; do ctl $n config show | cmp - "$T/body"; done
+  for n in 1 2; do ctl $n config show | cmp - "$T/body" || return; done
 }
 
 # hold NODE SOCK_DGRAM|SOCK_STREAM PORT: another program has that port
@@ -101,6 +101,21 @@ signal.pause()" 3>&- &
   run -0 apply 1 's/10.1.0.1]/10.1.0.11]/'
   [[ $(on 2 nft list chain ip f i) =~ packets\ [1-9] ]]
   tgt_wait 10 apply 2 '1i# alpha has moved' # it takes both votes
+}
+
+@test "nodes that have gone back to their former addresses take the rollback, and the history names the change's author" {
+  leads=$(leader 1)
+  asked=$((3 - leads))
+  on "$leads" ip addr add "10.7.0.$leads/24" dev e0 # the other node has no route there
+  run apply $asked "s/10.1.0.$leads]/10.7.0.$leads]/"
+  [[ $status = 0 || $output == *'it may have executed the order'* || $output == *'whether the change is in force'* ]]
+  is_back() { [[ $(ctl "$leads" status) == *'the former ones are in use'* ]] && sees 1 2 && sees 2 2; }
+  tgt_wait 60 is_back
+  run -0 ctl $asked config history
+  [[ $output == *'digest '*': config apply'* && $output != *'config apply: refused: '* ]]
+  ctl "$leads" config rollback 1 --yes
+  tgt_wait 10 is_unchanged
+  tgt_wait 10 apply $asked '1i# both are back'
 }
 
 @test "a port that is taken on one node is refused; what is agreed already holds up no other change" {

@@ -297,11 +297,14 @@ void qd_validator_close(struct qd_validator *v)
 	free(v);
 }
 
-void qd_validator_set_endpoints(struct qd_validator *v, const struct qd_conf *running,
-				const struct qd_conf *agreed)
+void qd_validator_set_bound(struct qd_validator *v, const struct qd_conf *running)
 {
-	v->known = (struct qd_endpoints_known){.bound = qd_endpoints_of(running),
-					       .agreed = qd_endpoints_of(agreed)};
+	v->known.bound = qd_endpoints_of(running);
+}
+
+void qd_validator_set_agreed(struct qd_validator *v, const struct qd_conf *agreed)
+{
+	v->known.agreed = qd_endpoints_of(agreed);
 }
 
 bool qd_validator_is_free(const struct qd_validator *v, enum qd_validator_slot which)

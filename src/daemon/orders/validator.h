@@ -33,8 +33,8 @@ int qd_validator_open(struct qd_loop *loop, const char *file, const char *key_fi
 void qd_validator_close(struct qd_validator *v); /* takes NULL; abandons a thread that is still working */
 
 /* A change is refused for an address or a port of this node that neither of the two has, and that cannot be bound. */
-void qd_validator_set_endpoints(struct qd_validator *v, const struct qd_conf *running,
-				const struct qd_conf *agreed);
+void qd_validator_set_bound(struct qd_validator *v, const struct qd_conf *running);
+void qd_validator_set_agreed(struct qd_validator *v, const struct qd_conf *agreed);
 
 bool qd_validator_is_free(const struct qd_validator *v, enum qd_validator_slot which);
 

@@ -46,6 +46,7 @@ void qd_former_addresses_apply(struct qd_former_addresses *f, struct qd_conf *ru
 	else
 		f->since = now;
 	f->in_use = stays;
+	f->detection = QD_SPAN_ZERO;
 }
 
 bool qd_former_addresses_tick(struct qd_former_addresses *f, struct qd_conf *running, bool hears,
@@ -56,9 +57,11 @@ bool qd_former_addresses_tick(struct qd_former_addresses *f, struct qd_conf *run
 	if (hears != f->heard)
 		f->since = now;
 	f->heard = hears;
-	/* Nodes that are all cut off take turns of different lengths, and so they meet. */
+	f->detection = detection.ns > f->detection.ns ? detection : f->detection;
+	/* Nodes that are all cut off take turns of different lengths, and so they meet: each gives both sets the same time. */
 	const uint32_t turns = hears ? 2 : 1 + running->node_id % 3;
-	if (qd_mono_before(now, qd_mono_add(f->since, qd_span_mul(detection, turns))) || (hears && f->in_use))
+	if (qd_mono_before(now, qd_mono_add(f->since, qd_span_mul(f->detection, turns))) ||
+	    (hears && f->in_use))
 		return false;
 	f->since = now;
 	if (hears || !differ(&f->unused, running)) {

@@ -16,8 +16,9 @@ struct qd_addresses {
 struct qd_former_addresses {
 	struct qd_addresses unused; /* the former ones, or with `in_use` those of the configuration */
 	bool in_use;
-	bool heard;	      /* another node, at the last tick */
-	struct qd_mono since; /* `heard` or the addresses have changed */
+	bool heard;		  /* another node, at the last tick */
+	struct qd_span detection; /* the longer of both sets of addresses, as far as they were tried */
+	struct qd_mono since;	  /* `heard` or the addresses have changed */
 };
 
 /* Applies `fresh` to `running`, as qd_conf_apply_live(). Former addresses stay in use if it has the same new ones. */
