@@ -113,6 +113,11 @@ cib() {
   cib "<group id='g'>$stopped$(dummy db "$(pairs meta target-role=Started)")</group>"
   import 1 '' 'group g: it is written as stopped'
   import 0 s/Started/Stopped/
+  cib "$(dummy files)$(dummy db "$stopped")$(dummy web)" "<rsc_order first='files' then='db'/><rsc_order first='db' then='web'/>
+    <rsc_colocation rsc='db' with-rsc='files' score='INFINITY'/>"
+  import 1 '' 'web: it runs although files is partly stopped'
+  cib "<group id='g'><primitive id='fence' class='stonith' type='fence_xvm'>$stopped</primitive>$(dummy db)</group>"
+  import 1 '' 'primitive fence: it is stopped, but'
   cib "$(dummy db)" '' "<op_defaults>$(pairs meta on-fail=stop)</op_defaults>"
   import 1 '' 'op_defaults: on-fail=stop is not imported for a start'
 }
@@ -138,20 +143,78 @@ cib() {
   quorumctl config check out.yaml
 }
 
-# Two paths lead to the LUN below the volume group "data"; the pool "tank" has another LUN.
+# device NAME[:MAPPER_UUID] 'PARENT...' [UDEV_PROPERTY...]: in the sysfs that lsblk is given
+device() {
+  local name=${1%%:*} number=8:$((16 * ++DEVICES)) parent
+  local folder=root/sys/devices/block/$name
+  mkdir -p "$folder"/{holders,slaves} root/sys/block root/sys/dev/block root/dev/mapper
+  echo "$number" >"$folder/dev"
+  echo 2048 >"$folder/size"
+  ln -s "../devices/block/$name" root/sys/block
+  ln -s "../../devices/block/$name" "root/sys/dev/block/$number"
+  printf '%s\n' "${@:3}" >"root/dev/$name"
+  for parent in $2; do
+    ln -s "../../$parent" "$folder/slaves"
+    ln -s "../../$name" "$folder/../$parent/holders"
+  done
+  [[ $1 == *:* ]] || return 0
+  mkdir "$folder/dm"
+  echo "${1#*:}" >"$folder/dm/uuid"
+  echo "${1##*-}" >"$folder/dm/name"
+  cp "root/dev/$name" "root/dev/mapper/${1##*-}"
+}
+
+# Two paths lead to the LUN below the volume group "data"; the pool "tank" has another LUN. lsblk is the real one.
 storage_of_a_node() {
+  DEVICES=0 HERE="s|uname=\"c\"|uname=\"${HOSTNAME%%.*}\"|"
   mkdir bin
-  printf '#!/bin/sh\ncat "%s/$(basename "$0").json"\n' "$PWD" | tee bin/pvs >bin/lsblk
+  printf '#!/bin/sh\nexec %s --sysroot "%s/root" "$@"\n' "$(command -v lsblk)" "$PWD" >bin/lsblk
+  printf '#!/bin/sh\ncat "%s/pvs.json"\n' "$PWD" >bin/pvs
   chmod +x bin/*
   echo '{"report": [{"pv": [{"pv_name": "/dev/mapper/mpatha", "vg_name": "data"}]}]}' >pvs.json
-  echo '{"blockdevices": [
-    {"name": "/dev/sdx", "kname": "/dev/sdx", "wwn": "0x61"}, {"name": "/dev/sdy", "kname": "/dev/sdy", "wwn": "0x61"},
-    {"name": "/dev/mapper/mpatha", "kname": "/dev/dm-90", "pkname": "/dev/sdx"},
-    {"name": "/dev/mapper/mpatha", "kname": "/dev/dm-90", "pkname": "/dev/sdy"},
-    {"name": "/dev/sdz", "kname": "/dev/sdz", "wwn": "0x62"},
-    {"name": "/dev/sdz1", "kname": "/dev/sdz1", "pkname": "/dev/sdz", "fstype": "zfs_member", "label": "tank",
-     "uuid": "u1", "partuuid": "p1", "partlabel": "first"}]}' >lsblk.json
+  device sdx '' ID_WWN=0x61
+  device sdy '' ID_WWN=0x61
+  device dm-90:mpath-mpatha 'sdx sdy'
+  device sdz '' ID_WWN=0x62 ID_FS_TYPE=zfs_member ID_FS_LABEL_ENC=tank ID_FS_UUID_ENC=u1 ID_PART_ENTRY_UUID=p1 ID_PART_ENTRY_NAME=first
   PATH=$PWD/bin:$PATH
+}
+
+# storage AGENT NAME=VALUE...
+storage() { cib "$(dummy files "$(pairs instance "${@:2}")" | sed "s/Dummy/$1/")"; }
+
+has_disks() { [ "$(grep -o 'wwn-0x[0-9]*' out.yaml | cut -dx -f2 | sort | xargs)" = "$1" ]; }
+
+@test "on a node, every LUN of an array, a volume or a btrfs is found, or the gap is named" {
+  storage_of_a_node
+  for n in 1 2 3 4; do device "sd$n" '' "ID_WWN=0x7$n"; done
+  for n in 5 6; do device "sd$n" '' "ID_WWN=0x7$n" ID_FS_TYPE=btrfs ID_FS_UUID_ENC=b1; done
+  device md90 'sd1 sd2'
+  device dm-91:LVM-volume 'md90 sd3'
+  while read -r agent parameter luns; do
+    storage "$agent" "$parameter"
+    import 0 "$HERE"
+    has_disks "$luns"
+  done <<'END'
+Raid1 raiddev=/dev/md90 71 72
+Filesystem device=/dev/mapper/volume 71 72 73
+Filesystem device=/dev/sd5 75 76
+nvmet-namespace backing_path=/dev/sd4 74
+Lustre target=tank/ost0 62
+iSCSILogicalUnit path=/dev/zvol/tank/guest 62
+END
+  storage Filesystem device=/dev/sd4 options=noatime,logdev=/dev/sd3
+  import 1 "$HERE" 'less fenced: primitive files: options names a device'
+  storage novelty raw=/dev/sd4 log=/dev/null
+  import 1 "$HERE" 'less fenced: primitive files: raw names a device'
+  [ "$(wc -l <findings)" = 1 ]
+  device dm-92:part1-mpatha1 dm-90
+  storage Filesystem device=/dev/mapper/mpatha1
+  import 1 "$HERE" 'the multipath map of /dev/disk/by-id/wwn-0x61 has partitions'
+  device dm-93:LVM-system sd4
+  mkdir -p root/proc/self
+  echo "1 1 8:$((16 * DEVICES)) / / rw - ext4 /dev/mapper/system rw" >root/proc/self/mountinfo
+  storage Filesystem device=/dev/sd4
+  import 1 "$HERE" 'its disks are not known'
 }
 
 @test "on a node, the LUNs below a volume group and a pool become disks" {
@@ -160,7 +223,7 @@ storage_of_a_node() {
   # shellcheck disable=SC2059  # it is a format
   printf -v agent "<primitive id=\"%s\" $agent" volumes LVM-activate vgname data pool ZFS pool tank
   import 1 "s|<resources>|&$agent|" 'volumes: its disks are not known: replace /dev/disk/by-id/DISKS-OF-volumes'
-  import 1 "s|<resources>|&$agent|; s|uname=\"c\"|uname=\"${HOSTNAME%%.*}\"|; /\"ban\"/d"
+  import 1 "s|<resources>|&$agent|; $HERE; /\"ban\"/d"
   run -1 grep 'less fenced' findings
   has 'disk: type: "ocf:quorumd:disk" parameters: device: "/dev/disk/by-id/wwn-0x61" volumes:'
   has 'disk: type: "ocf:quorumd:disk" parameters: device: "/dev/disk/by-id/wwn-0x62" pool:'
@@ -168,14 +231,13 @@ storage_of_a_node() {
 
 @test "a file system has disks by whatever name mount takes, and a fence agent without devices is not dropped in silence" {
   storage_of_a_node
-  here="s|uname=\"c\"|uname=\"${HOSTNAME%%.*}\"|"
   for device in UUID=u1 -Uu1 '--uuid u1' --label=tank '-L tank' PARTUUID=p1 PARTLABEL=first; do
     cib "$(dummy files "$(pairs instance "device=$device")" | sed s/Dummy/Filesystem/)<primitive id='scsi' class='stonith' type='fence_scsi'/>"
     import 1 '' 'files: its disks are not known'
-    import 0 "$here"
+    import 0 "$HERE"
     has 'device: "/dev/disk/by-id/wwn-0x62" files:'
   done
-  import 1 "$here; s|<resources>|&$(dummy guest)|" 'less fenced: primitive scsi: it lists no devices'
+  import 1 "$HERE; s|<resources>|&$(dummy guest)|" 'less fenced: primitive scsi: it lists no devices'
 }
 
 @test "the device of fence_scsi becomes the disk of the group in vm-test" {

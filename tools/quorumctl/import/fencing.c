@@ -22,15 +22,40 @@ static struct qd_cib_group *home_of(struct qd_cib *c, const struct qd_cib_resour
 	return &c->groups[c->groups[r->group].home];
 }
 
+struct storage {
+	const char *type;
+	const char *parameter; /* that names what it uses; NULL: none does */
+	enum qd_pacemaker_storage kind;
+	bool may_be_file; /* or a share; a file is on a file system, which is judged itself */
+};
+
+/* NULL: it is not known to use a disk. */
+static const struct storage *storage_of(struct qd_cib *c, const struct qd_cib_resource *r)
+{
+	static const struct storage agents[] = {
+		{"LVM", "volgrpname", QD_PACEMAKER_VOLUME_GROUP, false},
+		{"LVM-activate", "vgname", QD_PACEMAKER_VOLUME_GROUP, false},
+		{"ZFS", "pool", QD_PACEMAKER_POOL, false},
+		{"Filesystem", "device", QD_PACEMAKER_DEVICE, true},
+		{"Lustre", "target", QD_PACEMAKER_DEVICE, false},
+		{"iSCSILogicalUnit", "path", QD_PACEMAKER_DEVICE, true},
+		{"nvmet-namespace", "backing_path", QD_PACEMAKER_DEVICE, true},
+		{"AoEtarget", "device", QD_PACEMAKER_DEVICE, true},
+		{"crypt", "encrypted_dev", QD_PACEMAKER_DEVICE, false},
+		{"Raid1", "raiddev", QD_PACEMAKER_DEVICE, false},
+		{"mdraid", "md_dev", QD_PACEMAKER_DEVICE, false},
+		{"vdo-vol", NULL, QD_PACEMAKER_DEVICE, false},
+	};
+	for (const struct storage *s = agents; s < agents + QD_COUNT(agents); s++)
+		if (qd_cib_is_among(qd_cib_agent(r, "type"), s->type) &&
+		    (!s->may_be_file || qd_conf_is_block_device(qd_cib_parameter(c, r, s->parameter, ""))))
+			return s;
+	return NULL;
+}
+
 static bool is_storage(struct qd_cib *c, const struct qd_cib_resource *r)
 {
-	const char *type = qd_cib_agent(r, "type");
-	if (qd_cib_is_among(type, "Filesystem"))
-		return qd_conf_is_block_device(qd_cib_parameter(c, r, "device", ""));
-	if (qd_cib_is_among(type,
-			    "iSCSILogicalUnit")) /* a file is on a file system, which is judged itself */
-		return qd_conf_is_block_device(qd_cib_parameter(c, r, "path", ""));
-	return qd_cib_is_among(type, "LVM LVM-activate Raid1 mdraid ZFS Lustre crypt");
+	return storage_of(c, r) != NULL;
 }
 
 /* The list has the device, or a partition of it. */
@@ -73,7 +98,7 @@ static struct qd_cib_group *storage_group(struct qd_cib *c)
 
 static bool uses_device(struct qd_cib *c, const struct qd_cib_resource *r, const char *device)
 {
-	static const char *const parameters[] = {"device", "path", "encrypted_dev"};
+	static const char *const parameters[] = {"device", "path", "backing_path", "encrypted_dev"};
 	for (size_t i = 0; i < QD_COUNT(parameters); i++)
 		if (names_device(qd_cib_parameter(c, r, parameters[i], ""), device))
 			return true;
@@ -128,25 +153,11 @@ static bool is_on_node(const struct qd_cib *c)
 
 static json_t *luns_of(struct qd_cib *c, const struct qd_cib_resource *r)
 {
-	static const struct {
-		const char *type, *parameter;
-		enum qd_pacemaker_storage kind;
-	} places[] = {
-		{"LVM", "volgrpname", QD_PACEMAKER_VOLUME_GROUP},
-		{"LVM-activate", "vgname", QD_PACEMAKER_VOLUME_GROUP},
-		{"ZFS", "pool", QD_PACEMAKER_POOL},
-		{"Filesystem", "device", QD_PACEMAKER_DEVICE},
-		{"Lustre", "target", QD_PACEMAKER_DEVICE},
-		{"iSCSILogicalUnit", "path", QD_PACEMAKER_DEVICE},
-		{"crypt", "encrypted_dev", QD_PACEMAKER_DEVICE},
-		{"Raid1", "raiddev", QD_PACEMAKER_DEVICE},
-		{"mdraid", "md_dev", QD_PACEMAKER_DEVICE},
-	};
-	for (size_t i = 0; i < QD_COUNT(places); i++)
-		if (qd_cib_is_among(qd_cib_agent(r, "type"), places[i].type))
-			return c->machine->find_luns(c->machine->context, places[i].kind,
-						     qd_cib_parameter(c, r, places[i].parameter, ""));
-	return NULL;
+	const struct storage *s = storage_of(c, r);
+	return s != NULL && s->parameter != NULL
+		       ? c->machine->find_luns(c->machine->context, s->kind,
+					       qd_cib_parameter(c, r, s->parameter, ""))
+		       : NULL;
 }
 
 /* NULL: no group has it. */
@@ -169,7 +180,7 @@ static bool has_own_disk(struct qd_cib *c, const struct qd_cib_group *g)
 static void find_disks(struct qd_cib *c, struct qd_cib_resource *r)
 {
 	struct qd_cib_group *g = home_of(c, r);
-	json_t *luns = is_storage(c, r) && !g->farm && !has_own_disk(c, g) ? luns_of(c, r) : NULL;
+	json_t *luns = !g->farm && !has_own_disk(c, g) ? luns_of(c, r) : NULL;
 	for (void *at = json_object_iter(luns); at != NULL; at = json_object_iter_next(luns, at)) {
 		const char *lun = json_object_iter_key(at);
 		const struct qd_cib_group *other = group_with(c, lun);
@@ -177,6 +188,11 @@ static void find_disks(struct qd_cib *c, struct qd_cib_resource *r)
 			qd_cib_report(c, QD_CIB_REFUSED, r->xml,
 				      "%s and %s both use %s; a disk belongs to one group", other->name,
 				      g->name, lun);
+		if (json_is_false(json_object_iter_value(at)))
+			qd_cib_report(
+				c, QD_CIB_DIFFERS, r->xml,
+				"the multipath map of %s has partitions, so ocf:quorumd:disk will refuse it",
+				lun);
 		add_disk(c, g, lun);
 		r->fenced = true;
 	}
@@ -211,6 +227,28 @@ static void report_unfenced(struct qd_cib *c, const struct qd_cib_resource *r)
 		qd_cib_report(c, QD_CIB_FENCING, r->xml,
 			      "it names no fenced device; make sure that it needs an "
 			      "ocf:quorumd:disk with all its disks");
+}
+
+/* Such as the log of a file system among its options, or the disk of an agent that is not known here. */
+static void report_other_devices(struct qd_cib *c, const struct qd_cib_resource *r, struct qd_xml *source)
+{
+	const struct storage *s = storage_of(c, r);
+	QD_XML_EACH (entry, source, "instance_attributes") {
+		struct qd_xml *set = qd_cib_resolve(c, entry);
+		QD_XML_EACH (reference, set, "nvpair") {
+			struct qd_xml *pair = qd_cib_resolve(c, reference);
+			const char *name = qd_xml_get(reference, "name", qd_xml_get(pair, "name", ""));
+			const char *value = qd_xml_get(pair, "value", ""), *device = strstr(value, "/dev/");
+			if (device == NULL || (device > value && strchr("=, ", device[-1]) == NULL) ||
+			    strncmp(device, "/dev/null", strlen("/dev/null")) == 0 ||
+			    (s != NULL ? s->parameter != NULL && strcmp(name, s->parameter) == 0 : r->fenced))
+				continue;
+			qd_cib_report(c, QD_CIB_FENCING, r->xml,
+				      "%s names a device: if that is on a shared disk, make sure that an "
+				      "ocf:quorumd:disk has it",
+				      name);
+		}
+	}
 }
 
 static bool has_group_without_disks(struct qd_cib *c)
@@ -266,9 +304,14 @@ void qd_cib_read_fencing(struct qd_cib *c)
 		if (strcmp(qd_cib_agent(&r, "class"), "stonith") == 0)
 			read_agent(c, &r);
 	}
-	for (const struct qd_cib_resource *r = c->resources; r < c->resources + c->resource_count; r++)
+	for (const struct qd_cib_resource *r = c->resources; r < c->resources + c->resource_count; r++) {
 		if (!r->fenced && is_storage(c, r))
 			report_unfenced(c, r);
+		if (qd_cib_is_disk(r) || !qd_cib_is_among(qd_cib_agent(r, "class"), "ocf"))
+			continue;
+		report_other_devices(c, r, r->xml);
+		report_other_devices(c, r, r->template);
+	}
 	const char *timeout = qd_cib_property(c, "fencing-watchdog-timeout",
 					      qd_cib_property(c, "stonith-watchdog-timeout", "0"));
 	if (qd_cib_boolean(c, c->properties, qd_cib_property(c, "have-watchdog", "")) ||

@@ -22,16 +22,26 @@ static json_t *ask(const char *const *argv)
 	return answer != NULL ? answer : json_object();
 }
 
-/* One row for each device and each of its parents. */
+/* One row for each device and each of its parents. Only the tree has them all: --list names one parent of an array. */
 static const json_t *devices_of(struct qd_luns *luns)
 {
 	static const char *const argv[] = {
-		"lsblk",   "--json",   "--list",
-		"--paths", "--output", "NAME,KNAME,PKNAME,FSTYPE,LABEL,UUID,PARTLABEL,PARTUUID,WWN",
+		"lsblk",
+		"--json",
+		"--paths",
+		"--output",
+		"NAME,KNAME,PKNAME,TYPE,FSTYPE,LABEL,UUID,PARTLABEL,PARTUUID,WWN,MOUNTPOINT",
 		NULL};
-	if (luns->devices == NULL)
-		luns->devices = ask(argv);
-	return json_object_get(luns->devices, "blockdevices");
+	if (luns->devices != NULL)
+		return json_object_get(luns->devices, "blockdevices");
+	luns->devices = ask(argv);
+	json_t *rows = json_object_get(luns->devices, "blockdevices");
+	for (size_t i = 0; i < json_array_size(rows); i++) {
+		json_t *children = json_object_get(json_array_get(rows, i), "children");
+		if (children != NULL && json_array_extend(rows, children) != 0)
+			(void)json_array_clear(rows); /* a part would look like protection */
+	}
+	return rows;
 }
 
 /* Also those of a volume group that another node has. */
@@ -81,26 +91,78 @@ static void add_volume_group(struct qd_luns *luns, const char *name, json_t *fou
 	}
 }
 
+/* `name` is a pool, or a dataset in it. */
+static void add_pool(struct qd_luns *luns, const char *name, json_t *found)
+{
+	char pool[NAME_MAX + 1];
+	(void)snprintf(pool, sizeof(pool), "%.*s", (int)strcspn(name, "/"), name); /* no label is that long */
+	add_rows(luns, "label", pool, "zfs_member", found);
+}
+
+/* A btrfs is mounted by any one of its devices. */
+static void add_btrfs_members(struct qd_luns *luns, json_t *found)
+{
+	const json_t *rows = devices_of(luns);
+	for (size_t i = 0; i < json_array_size(rows); i++) {
+		const json_t *row = json_array_get(rows, i);
+		if (has(row, "fstype", "btrfs") && json_object_get(found, qd_text_at(row, "kname")) != NULL)
+			add_rows(luns, "uuid", qd_text_at(row, "uuid"), "btrfs", found);
+	}
+}
+
 static void add_device(struct qd_luns *luns, const char *name, json_t *found)
 {
+	static const char zvol[] = "/dev/zvol/";
 	char group[NAME_MAX + 1];
 	const char *value = NULL, *tag = qd_conf_device_tag(name, &value);
 	if (tag != NULL)
 		add_rows(luns, tag, value, NULL, found);
+	else if (strncmp(name, zvol, strlen(zvol)) == 0)
+		add_pool(luns, name + strlen(zvol), found);
+	else if (name[0] != '/')
+		add_pool(luns, name, found);
 	else
 		add_path(luns, name, found);
+	add_btrfs_members(luns, found);
 	qd_conf_volume_group_of(name, group, sizeof(group)); /* a volume that is not active has no row */
 	if (json_object_size(found) == 0)
 		add_volume_group(luns, group, found);
 }
 
-/* Appends the name of a disk. False: it has none that all nodes share. */
-static bool add_name(json_t *names, const char *wwn)
+/* Whether a row of what is built on that disk, at any depth, is of that sort. */
+static bool bears(const json_t *disk, bool (*is_sought)(const json_t *row))
+{
+	json_t *queue = json_pack("[O]", disk);
+	bool found = false;
+	for (size_t i = 0; !found && i < json_array_size(queue); i++) {
+		found = is_sought(json_array_get(queue, i));
+		(void)json_array_extend(
+			queue, json_object_get(json_array_get(queue, i), "children")); /* most have none */
+	}
+	json_decref(queue);
+	return found;
+}
+
+static bool is_system(const json_t *row)
+{
+	return has(row, "mountpoint", "/") || has(row, "mountpoint", "/boot");
+}
+
+static bool is_mapped_partition(const json_t *row)
+{
+	return has(row, "type", "part") &&
+	       strncmp(qd_text_at(row, "kname"), "/dev/dm-", strlen("/dev/dm-")) == 0;
+}
+
+/* Appends the name of a disk. False: it has none that all nodes share, or it is this machine's own. */
+static bool add_name(json_t *names, const json_t *disk)
 {
 	char name[QD_CONF_FILE_MAX];
+	const char *wwn = qd_text_at(disk, "wwn");
 	(void)snprintf(name, sizeof(name), "/dev/disk/by-id/%s-%.200s",
 		       strncmp(wwn, "0x", 2) == 0 ? "wwn" : "nvme", wwn);
-	return wwn[0] != '\0' && json_object_set_new(names, name, json_true()) == 0;
+	return wwn[0] != '\0' && !bears(disk, is_system) &&
+	       json_object_set_new(names, name, json_boolean(!bears(disk, is_mapped_partition))) == 0;
 }
 
 /* Follows each device down to those that have no parent. False: one of them is unknown, or has no name. */
@@ -120,7 +182,7 @@ static bool descend(struct qd_luns *luns, json_t *found, json_t *names)
 				continue;
 			is_known = true;
 			if (parent[0] == '\0')
-				good = good && add_name(names, qd_text_at(row, "wwn"));
+				good = good && add_name(names, row);
 			else if (json_object_get(found, parent) == NULL)
 				good = good && json_object_set_new(found, parent, json_true()) == 0 &&
 				       json_array_append_new(queue, json_string(parent)) == 0;
@@ -138,7 +200,7 @@ json_t *qd_luns_find(void *context, enum qd_pacemaker_storage kind, const char *
 	if (kind == QD_PACEMAKER_VOLUME_GROUP)
 		add_volume_group(luns, name, found);
 	else if (kind == QD_PACEMAKER_POOL)
-		add_rows(luns, "label", name, "zfs_member", found);
+		add_pool(luns, name, found);
 	else
 		add_device(luns, name, found);
 	if (!descend(luns, found, names))

@@ -9,7 +9,8 @@
 
 enum qd_pacemaker_storage { QD_PACEMAKER_DEVICE = 0, QD_PACEMAKER_VOLUME_GROUP, QD_PACEMAKER_POOL };
 
-/* A new map whose keys are the names of all LUNs below it. It is empty if they are not all known. */
+/* A new map whose keys are the names of all LUNs below it. It is empty if they are not all known. The value is false
+ * for a LUN whose multipath map has partitions. */
 typedef json_t *qd_pacemaker_luns_fn(void *context, enum qd_pacemaker_storage kind, const char *name);
 
 /* The machine that imports. It is asked only if it is one of the nodes. */

@@ -59,12 +59,16 @@ static void raise_primaries(struct qd_cib *c, uint32_t i)
 	}
 }
 
-static bool is_partly_stopped(const struct qd_cib *c, const struct qd_cib_group *g)
+/* Of the group as it is written, with those that have joined it. */
+static bool is_partly_stopped(const struct qd_cib *c, uint32_t home)
 {
-	for (uint32_t i = 0; i < g->count && !g->stopped; i++)
-		if (c->resources[g->first + i].stopped)
-			return true;
-	return false;
+	bool stops = false, runs = false;
+	for (const struct qd_cib_resource *r = c->resources; r < c->resources + c->resource_count; r++) {
+		const struct qd_cib_group *part = &c->groups[r->group];
+		stops = stops || (part->home == home && (part->stopped || r->stopped));
+		runs = runs || (part->home == home && !part->stopped);
+	}
+	return stops && runs;
 }
 
 /* `g` starts after `other`, over any number of groups. */
@@ -107,9 +111,9 @@ static void settle_relations(struct qd_cib *c, struct qd_cib_group *g)
 				      "it cannot become part of %s, and keeps running if only a resource of "
 				      "that is stopped",
 				      other->name);
-		if (after && other->home != g->home && is_partly_stopped(c, other))
+		if (after && other->home != g->home && is_partly_stopped(c, other->home))
 			qd_cib_report(c, QD_CIB_DIFFERS, g->xml, "it runs although %s is partly stopped",
-				      other->name);
+				      c->groups[other->home].name);
 		if (with)
 			qd_groups_set_add(other->farm ? &g->after : &together, k);
 	}

@@ -69,10 +69,15 @@ static void read_ping(struct qd_cib *c, const struct qd_cib_resource *r)
 static void read_primitive(struct qd_cib *c, struct qd_cib_group *g, struct qd_xml *e)
 {
 	struct qd_cib_resource r = qd_cib_primitive(c, e);
-	if (strcmp(qd_cib_agent(&r, "class"), "stonith") == 0)
-		return;
 	r.group = c->group_count;
 	r.stopped = qd_cib_is_among(qd_cib_inherited(c, &r, "target-role", ""), "Stopped");
+	if (strcmp(qd_cib_agent(&r, "class"), "stonith") == 0) {
+		if (r.stopped && qd_xml_is(g->inner, "group"))
+			qd_cib_report(
+				c, QD_CIB_DIFFERS, e,
+				"it is stopped, but that keeps no later member of its group from starting");
+		return;
+	}
 	if (qd_cib_is_ping(&r)) {
 		read_ping(c, &r);
 		return;
