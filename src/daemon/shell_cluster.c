@@ -261,11 +261,15 @@ static void follow_addresses(struct qd_shell *s)
 static void try_former_addresses(struct qd_shell *s)
 {
 	struct qd_former_addresses *f = &s->cluster->former;
-	const bool hears = qd_rpc_heard(s->rpc) != 0;
-	if (!qd_former_addresses_tick(f, &s->conf, hears, s->node.cluster.config.detection, s->now))
+	const struct qd_cluster *c = &s->node.cluster;
+	const struct qd_reach reach = {.heard = qd_rpc_heard(s->rpc),
+				       .is_in_view = c->state == QD_CLUSTER_MEMBER ||
+						     c->state == QD_CLUSTER_LEADING,
+				       .detection = c->config.detection};
+	if (!qd_former_addresses_tick(f, &s->conf, reach, s->now))
 		return;
 	qd_shell_log(QD_LEVEL_DEBUG,
-		     "no node is heard since the addresses have changed: the %s ones are tried",
+		     "this node is cut off since the addresses have changed: the %s ones are tried",
 		     f->in_use ? "former" : "new");
 	follow_addresses(s);
 }
@@ -305,8 +309,8 @@ bool qd_shell_is_stale(const struct qd_shell *s)
 const char *qd_shell_unapplied(const struct qd_shell *s)
 {
 	if (s->cluster->former.in_use && s->cluster->unapplied[0] == '\0')
-		return "no node answers at the new addresses of `nodes`, so the former ones are in use: "
-		       "correct them, or run quorumctl config rollback";
+		return "the new addresses of `nodes` have cut this node off, so the former ones are in use: "
+		       "return to those with quorumctl config rollback, on a node with quorum";
 	return s->cluster->lacks_script && s->cluster->unapplied[0] == '\0'
 		       ? "group.script is new, and is not run before you restart quorumd here"
 		       : s->cluster->unapplied;
