@@ -269,7 +269,7 @@ static void try_former_addresses(struct qd_shell *s)
 	if (!qd_former_addresses_tick(f, &s->conf, reach, s->now))
 		return;
 	qd_shell_log(QD_LEVEL_DEBUG,
-		     "this node is cut off since the addresses have changed: the %s ones are tried",
+		     "too few nodes are heard since the addresses have changed: the %s ones are tried",
 		     f->in_use ? "former" : "new");
 	follow_addresses(s);
 }
@@ -309,7 +309,7 @@ bool qd_shell_is_stale(const struct qd_shell *s)
 const char *qd_shell_unapplied(const struct qd_shell *s)
 {
 	if (s->cluster->former.in_use && s->cluster->unapplied[0] == '\0')
-		return "the new addresses of `nodes` have cut this node off, so the former ones are in use: "
+		return "too few nodes answer at the new addresses of `nodes`, so the former ones are in use: "
 		       "return to those with quorumctl config rollback, on a node with quorum";
 	return s->cluster->lacks_script && s->cluster->unapplied[0] == '\0'
 		       ? "group.script is new, and is not run before you restart quorumd here"

@@ -6,7 +6,15 @@
 
 #include <string.h>
 
-enum { NEAR_MS = 600, FAR_MS = 6000, TICK_MS = 100, TURNS_MAX = 3, LEASE_MS = 7000, MINUTE_MS = 60000 };
+enum {
+	NEAR_MS = 600,
+	FAR_MS = 6000,
+	TICK_MS = 100,
+	TURNS_MAX = 3,
+	LEASE_MS = 7000,
+	TAKEOVER_MS = 10000,
+	MINUTE_MS = 60000
+};
 
 #define NODE(id, addresses) "  n" #id ": {id: " #id ", addresses: [" addresses "]}\n"
 #define PAIR(first, second) "cluster: demo\nnodes:\n" NODE(1, first) NODE(2, second)
@@ -87,6 +95,23 @@ static void half_of_the_nodes_need_a_view(void)
 	UNIT_OK(!pass(&n, MINUTE_MS, 0, false, NEAR_MS)); /* the new ones have worked */
 }
 
+static void survivors_have_time_for_their_view(void)
+{
+	static struct node n;
+	change(&n, 3, FOUR("10.0.0.1", "10.0.0.2"), FOUR("10.7.0.1", "10.7.0.2"));
+	UNIT_OK(!pass(&n, NEAR_MS, qd_set_of(1) | qd_set_of(2) | qd_set_of(4), true, NEAR_MS));
+	UNIT_OK(!pass(&n, TAKEOVER_MS, qd_set_of(4), false, NEAR_MS));
+	UNIT_OK(!pass(&n, MINUTE_MS, qd_set_of(4), true, NEAR_MS));
+}
+
+static void an_only_node_is_not_cut_off(void)
+{
+	static struct node n;
+	change(&n, 1, "cluster: demo\nnodes:\n" NODE(1, "10.0.0.1"),
+	       "cluster: demo\nnodes:\n" NODE(1, "10.7.0.1"));
+	UNIT_OK(!pass(&n, MINUTE_MS, 0, true, 0));
+}
+
 static void a_dropped_network_is_tried(void)
 {
 	static struct node n;
@@ -104,6 +129,9 @@ static const struct unit_test TESTS[] = {
 	 two_meet_in_the_first_turn},
 	{"two of four that hear each other keep their new addresses only with a view",
 	 half_of_the_nodes_need_a_view},
+	{"the survivors of a failure keep their addresses while they wait for the tiebreaker",
+	 survivors_have_time_for_their_view},
+	{"a cluster of one node keeps its new address", an_only_node_is_not_cut_off},
 	{"a network that was dropped is tried again; one that was added is kept", a_dropped_network_is_tried},
 };
 

@@ -18,7 +18,6 @@ struct incoming {
 struct qd_forward {
 	struct qd_forward_config config;
 	struct qd_rpc_call to_leader;
-	bool is_change;				/* what `to_leader` asks for */
 	struct incoming incoming[QD_NODES_MAX]; /* [id - 1]: each node sends one at a time */
 	const struct incoming *under_way;	/* NULL: none */
 	struct qd_rpc_call fetch;		/* of the new configuration */
@@ -36,15 +35,11 @@ static void on_answer(void *context, const struct qd_rpc_answer *a)
 		qd_control_server_refuse(control, QD_REPLY_FAILED,
 					 "node %s, which leads, cannot be asked: %s", leader, a->why);
 	else if (a->data == NULL || !qd_rpc_reply_decode(a->data, a->len_bytes, &r))
-		qd_control_server_leave_open(
-			control,
+		qd_control_server_refuse(
+			control, QD_REPLY_FAILED,
 			"node %s, which led, was asked and has not answered: %s; it may have "
 			"executed the order: check before you repeat it",
 			leader, a->data == NULL ? a->why : "it speaks another version of quorumd");
-	else if (f->is_change && r.reply == QD_REPLY_FAILED && r.why[0] == '\0')
-		qd_control_server_leave_open(
-			control, "node %s, which led: the membership changed meanwhile: " QD_OVERTAKEN_ADVICE,
-			leader);
 	else if (r.why[0] == '\0')
 		qd_control_server_reply(control, r.reply);
 	else if (r.reply == QD_REPLY_NOWHERE || r.reply == QD_REPLY_NO_SUCH_NODE) /* about other nodes */
@@ -62,7 +57,6 @@ bool qd_forward_order(struct qd_forward *f, struct qd_rpc_request order, const u
 	const uint64_t epoch = c->stored.installed.epoch;
 	if (c->state != QD_CLUSTER_MEMBER || epoch == 0)
 		return false;
-	f->is_change = digest != NULL;
 	qd_rpc_ask(&f->to_leader, qd_set_of(qd_epoch_node(epoch)), order, digest);
 	return true;
 }

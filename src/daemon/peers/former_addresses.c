@@ -67,8 +67,8 @@ void qd_former_addresses_apply(struct qd_former_addresses *f, struct qd_conf *ru
 /* A few nodes that were cut off together hear each other, too. */
 static bool is_connected(const struct qd_conf *running, struct qd_reach reach)
 {
-	return reach.heard != 0 &&
-	       (reach.is_in_view || 2 * (qd_set_count(reach.heard) + 1) > qd_set_count(running->members));
+	return (reach.heard != 0 && reach.is_in_view) ||
+	       2 * (qd_set_count(reach.heard) + 1) > qd_set_count(running->members);
 }
 
 bool qd_former_addresses_tick(struct qd_former_addresses *f, struct qd_conf *running, struct qd_reach reach,
@@ -85,7 +85,9 @@ bool qd_former_addresses_tick(struct qd_former_addresses *f, struct qd_conf *run
 	const struct qd_span proof = qd_span_add(qd_span_mul(f->detection, 2), running->times.takeover);
 	/* Nodes that are all cut off take turns of different lengths, and so they meet: each gives both sets the same time. */
 	const struct qd_span turn = qd_span_mul(f->detection, 1 + running->node_id % 3);
-	if (qd_mono_before(now, qd_mono_add(f->since, connected ? proof : turn)) || (connected && f->in_use))
+	/* Those that hear each other may be the survivors of a failure, and about to form a view. */
+	const struct qd_span wait = connected ? proof : reach.heard != 0 ? qd_span_add(proof, turn) : turn;
+	if (qd_mono_before(now, qd_mono_add(f->since, wait)) || (connected && f->in_use))
 		return false;
 	f->since = now;
 	if (connected || !differ(&f->unused, running)) {
