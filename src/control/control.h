@@ -376,8 +376,7 @@ void qd_control_server_return(struct qd_control_server *s, enum qd_reply reply);
 void qd_control_server_reply(struct qd_control_server *s, enum qd_reply reply);
 __attribute__((format(printf, 3, 4))) void
 qd_control_server_refuse(struct qd_control_server *s, enum qd_reply reply, const char *format, ...);
-/* It fails for the client, but may have been executed: the audit log keeps it as unanswered. The node that has
- * forwarded it gets no reason, and knows the case by that. */
+/* It fails for the client, but may have been executed: the audit log keeps it as unanswered. */
 __attribute__((format(printf, 2, 3))) void qd_control_server_leave_open(struct qd_control_server *s,
 									const char *format, ...);
 void qd_control_server_answer(struct qd_control_server *s, enum qd_control_ask ask,

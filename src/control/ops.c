@@ -372,11 +372,8 @@ void qd_control_server_leave_open(struct qd_control_server *s, const char *forma
 	va_start(args, format);
 	(void)vsnprintf(r.why, sizeof(r.why), format, args); /* likewise */
 	va_end(args);
-	if (o == NULL)
-		return;
-	if (o->remote.reply != NULL)
-		r.why[0] = '\0';
-	send_answer(s, o, &r);
+	if (o != NULL)
+		send_answer(s, o, &r);
 }
 
 /* Ends a read with s->answer. `fd` goes beside it, and is closed; -1: none. */

@@ -128,7 +128,10 @@ static void on_answer(void *context, const struct qd_rpc_answer *a)
 	struct qd_shell_orders *o = s->orders;
 	if (o->order.reset)
 		return;
-	o->is_unanswered = a->data == NULL || !qd_rpc_reply_decode(a->data, a->len_bytes, &o->reply);
+	if (!a->was_sent)
+		(void)snprintf(o->reply.why, sizeof o->reply.why, "it cannot be asked: %s", a->why);
+	else
+		o->is_unanswered = a->data == NULL || !qd_rpc_reply_decode(a->data, a->len_bytes, &o->reply);
 }
 
 static void on_ended(void *context, struct qd_mono now)

@@ -203,6 +203,26 @@ static void hands_a_change_on(void)
 	end();
 }
 
+static void on_record(void *context, struct qd_audit_entry *e)
+{
+	*(enum qd_audit_outcome *)context = e->outcome;
+}
+
+static void an_open_outcome_is_no_refusal(void)
+{
+	enum qd_audit_outcome recorded = QD_AUDIT_DONE;
+	begin(&(struct qd_control_calls){.handover = on_handover, .record = on_record, .context = &recorded});
+	ask(0, QD_ASK_HANDOVER, 1);
+	qd_control_server_leave_open(server, "node %s has not answered", "beta");
+	(void)hears_reply(0, 1, QD_REPLY_FAILED);
+	UNIT_TEXT(answer.u.reply.why, "node beta has not answered");
+	UNIT_EQUAL(recorded, QD_AUDIT_UNANSWERED);
+	ask(0, QD_ASK_HANDOVER, 2);
+	qd_control_server_refuse(server, QD_REPLY_FAILED, "no");
+	UNIT_EQUAL(recorded, QD_AUDIT_REFUSED);
+	end();
+}
+
 static int open_descriptors(void)
 {
 	int count = 0;
@@ -479,6 +499,8 @@ static void last_arbitration(void)
 static const struct unit_test TESTS[] = {
 	{"a new configuration that is not sealed, empty or too long is refused", refused_texts},
 	{"a new configuration is handed on, and stays until it is answered", hands_a_change_on},
+	{"an order that may have been executed fails, and is recorded as unanswered",
+	 an_open_outcome_is_no_refusal},
 	{"descriptors that nobody asked for are closed", descriptors_are_closed},
 	{"a configuration of the greatest length comes to who asked", gives_a_configuration},
 	{"groups come beside their length, whatever else is under way", gives_groups},

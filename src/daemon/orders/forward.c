@@ -18,12 +18,19 @@ struct incoming {
 struct qd_forward {
 	struct qd_forward_config config;
 	struct qd_rpc_call to_leader;
+	uint8_t change[QD_DIGEST_BYTES];	/* of the text that it asks for; zeros: no change */
 	struct incoming incoming[QD_NODES_MAX]; /* [id - 1]: each node sends one at a time */
 	const struct incoming *under_way;	/* NULL: none */
 	struct qd_rpc_call fetch;		/* of the new configuration */
 };
 
 /* ------------------------------------------------ the member's end */
+
+/* Then the leader has not refused it, but failed while it was spreading it. */
+static bool has_stored_change(const struct qd_forward *f)
+{
+	return memcmp(f->config.node->cluster.stored.header.digest, f->change, sizeof f->change) == 0;
+}
 
 static void on_answer(void *context, const struct qd_rpc_answer *a)
 {
@@ -35,8 +42,8 @@ static void on_answer(void *context, const struct qd_rpc_answer *a)
 		qd_control_server_refuse(control, QD_REPLY_FAILED,
 					 "node %s, which leads, cannot be asked: %s", leader, a->why);
 	else if (a->data == NULL || !qd_rpc_reply_decode(a->data, a->len_bytes, &r))
-		qd_control_server_refuse(
-			control, QD_REPLY_FAILED,
+		qd_control_server_leave_open(
+			control,
 			"node %s, which led, was asked and has not answered: %s; it may have "
 			"executed the order: check before you repeat it",
 			leader, a->data == NULL ? a->why : "it speaks another version of quorumd");
@@ -44,6 +51,8 @@ static void on_answer(void *context, const struct qd_rpc_answer *a)
 		qd_control_server_reply(control, r.reply);
 	else if (r.reply == QD_REPLY_NOWHERE || r.reply == QD_REPLY_NO_SUCH_NODE) /* about other nodes */
 		qd_control_server_refuse(control, r.reply, "%s", r.why);
+	else if (r.reply == QD_REPLY_FAILED && has_stored_change(f))
+		qd_control_server_leave_open(control, "node %s, which leads: %s", leader, r.why);
 	else
 		qd_control_server_refuse(control, r.reply, "node %s, which leads: %s", leader, r.why);
 }
@@ -57,6 +66,9 @@ bool qd_forward_order(struct qd_forward *f, struct qd_rpc_request order, const u
 	const uint64_t epoch = c->stored.installed.epoch;
 	if (c->state != QD_CLUSTER_MEMBER || epoch == 0)
 		return false;
+	memset(f->change, 0, sizeof f->change);
+	if (digest != NULL)
+		memcpy(f->change, digest, sizeof f->change);
 	qd_rpc_ask(&f->to_leader, qd_set_of(qd_epoch_node(epoch)), order, digest);
 	return true;
 }

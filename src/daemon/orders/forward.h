@@ -9,9 +9,6 @@
 #include "daemon/peers/rpc.h"
 
 /* All borrowed for as long as it is open. */
-#define QD_OVERTAKEN_ADVICE                                                                                  \
-	"quorumctl config history says whether the change is in force; ask again if it is not"
-
 struct qd_forward_config {
 	const struct qd_conf *conf; /* may change between calls */
 	const struct qd_node *node;

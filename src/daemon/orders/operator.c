@@ -279,7 +279,9 @@ static void tick_overtaken(struct qd_operator *o, struct qd_mono now)
 					 "the membership changed before the change was stored: ask again");
 	else
 		qd_control_server_leave_open(
-			o->config.control, "the membership changed meanwhile, and %s: " QD_OVERTAKEN_ADVICE,
+			o->config.control,
+			"the membership changed meanwhile, and %s: quorumctl config history says "
+			"whether the change is in force; ask again if it is not",
 			is == QD_OVERTAKEN_OTHER ? "another configuration is in force now"
 						 : "it is not yet known which configuration is in force");
 }
