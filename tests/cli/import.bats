@@ -93,6 +93,8 @@ cib() {
   has 'check_ping: ["10.0.0.7", "10.0.0.8"]'
   import 1 "$(with_ping '10.0.0.7 10.0.0.8' 2)"
   [ "$(wc -l <findings)" = 1 ]
+  import 1 "$(with_ping '10.0.0.7 10.0.0.8 10.0.0.9' 2 | sed 's/-INFINITY" boolean-op="or/100/; s/not_defined/defined/; s/"lt"/"gte"/')"
+  has 'check_ping: ["10.0.0.7", "10.0.0.8"]'
   ping=$(with_ping 10.0.0.7 1)
   import 1 "$ping; s|<clone id=\"pings\">|&$(pairs meta target-role=Stopped)|" 'primitive ping: it is stopped, but'
   import 1 "$ping; s|type=\"ping\">|&$(pairs instance dampen=60s)|" 'primitive ping: dampen is not imported'

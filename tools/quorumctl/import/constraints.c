@@ -114,7 +114,7 @@ static void read_rule(struct qd_cib *c, const struct operand *o, struct qd_xml *
 		return;
 	const int32_t with_none = score_with(c, rule, node, 0);
 	uint32_t least = 1;
-	while (least < QD_CIB_PINGS_MAX && score_with(c, rule, node, least) < (score < 0 ? score : 0))
+	while (least < QD_CIB_PINGS_MAX && with_none < score && score_with(c, rule, node, least) == with_none)
 		least++;
 	if (with_none > score)
 		qd_cib_report(c, QD_CIB_REFUSED, rule, "it prefers a node whose pings are not answered");
