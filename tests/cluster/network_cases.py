@@ -135,6 +135,8 @@ def one_link(rig, note):
     net = rig.networks
     both = net.pairs([alpha.name], ['lan0'], [beta.name])
     everything = net.pairs(rig.among(rig.nodes), ['lan1'])
+    # One link is enough for the view, and a link that was never up is not logged as down.
+    wait_for(lambda: all(link(a, b, n)['up'] for a, b in ((alpha, beta), (beta, alpha)) for n in (0, 1)), rig.limit(), 'both links')
     since = rig.now()
     ways = (('silently', 0, lambda: net.cut(both), lambda: net.mend(both)),
             ('one way', 0, lambda: net.cut(both[:1]), lambda: net.mend(both[:1])),
