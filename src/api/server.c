@@ -372,9 +372,9 @@ static enum MHD_Result begin(struct qd_http *h, struct qd_exchange *x, const cha
 			"expected /v1/status, /v1/why, /v1/events, /v1/log, /v1/config, "
 			"/v1/config/history, /v1/group, /v1/groups, /v1/history, /v1/handover, "
 			"/v1/quorum/force, /health, /ready/GROUP, /metrics, or an order of http-api.md");
-	else if (changes && MHD_get_connection_values(x->connection, MHD_GET_ARGUMENT_KIND, NULL, NULL) > 0)
+	else if (changes && qd_request_has_query(x))
 		refuse(h, x, MHD_HTTP_BAD_REQUEST, "invalid",
-		       "expected the arguments in the body, found a query in the URL");
+		       "expected the arguments in the body, found one in the URL");
 	else if (x->kind == QD_EXCHANGE_EVENTS)
 		return begin_stream(h, x);
 	else if (x->kind == QD_EXCHANGE_ORDER)

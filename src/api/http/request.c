@@ -12,6 +12,7 @@
 #include <jansson.h>
 #include <sodium.h>
 
+#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -48,6 +49,22 @@ static const char *argument(const struct qd_exchange *x, const char *name)
 }
 
 /* ------------------------------------------------ arguments */
+
+static enum MHD_Result note_name(void *found, enum MHD_ValueKind kind, const char *key, const char *value)
+{
+	(void)kind;
+	(void)value;
+	*(bool *)found = isalpha((unsigned char)key[0]) != 0;
+	return *(bool *)found ? MHD_NO : MHD_YES;
+}
+
+bool qd_request_has_query(const struct qd_exchange *x)
+{
+	bool found = false;
+	(void)MHD_get_connection_values(x->connection, MHD_GET_ARGUMENT_KIND, note_name,
+					&found); /* their count */
+	return found;
+}
 
 static bool read_least(const char *text, enum qd_trace_level *out)
 {

@@ -23,6 +23,9 @@ struct qd_request_problem {
 bool qd_request_read(const struct qd_exchange *x, const struct qd_control_snapshot *snapshot,
 		     struct qd_request *out, struct qd_request_problem *problem);
 
+/* Its URL has a named argument. What only makes a URL unique, as "?17" or "?_=17", is none. */
+bool qd_request_has_query(const struct qd_exchange *x);
+
 /* Who is at the other end of its connection. */
 void qd_request_author(const struct qd_exchange *x, struct qd_author *out);
 
