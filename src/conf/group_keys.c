@@ -42,7 +42,8 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 	[QD_KEY_FAILBACK] = {"failback", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"never, immediately, or hours of the day as in 22-6", "never",
 		"When the group moves back to a preferred owner that has returned or has been resumed.\n"
-		"A move by hand cancels that.\n.Li 22-6\n"
+		"A move by hand cancels that, until a more preferred owner returns or is resumed again.\n"
+		".Li 22-6\n"
 		"means from 22:00 to 6:00 by the leader's clock."},
 	[QD_KEY_START_AT] = {"start_at", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"wait or challenge", "wait",

@@ -46,7 +46,7 @@ static void name_a_clause(void)
 		}
 		if (RULES[i].clause[0] == 'G') {
 			UNIT_EQUAL(sscanf(RULES[i].clause, "G.%u%c", &section, &rest), 1);
-			UNIT_OK(section >= 1 && section <= 27);
+			UNIT_OK(section >= 1 && section <= 28);
 			continue;
 		}
 		const int found = sscanf(RULES[i].clause, "%u.%u%c", &section, &number, &rest);
