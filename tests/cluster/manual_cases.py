@@ -229,10 +229,8 @@ def maintenance(rig, _):
     page.until('maintenance off')
     need(before != by_hand == servers(rig), 'the nginx that was started by hand is not adopted')
 
-    page.until('--signal=USR2')
-    wait_for(lambda: beta.find_line('adopted'), LIMIT_MS, 'the adoption')
-    wait_healthy(rig, *NAMES[:3])
-    need(servers(rig) == by_hand, 'USR2 has restarted nginx')
+    page.until('cluster restart')
+    need(beta.find_line('adopted') and servers(rig) == by_hand, 'cluster restart has not kept nginx')
     page.until('maintenance off')
     need(servers(rig) == by_hand, 'the upgrade in maintenance has restarted nginx')
     page.until('node resume')

@@ -10,6 +10,7 @@
 pg_model=node_majority pg_nodes=(node1 node2 node3) pg_recover=''
 root=$VM_RUN/overlay/install
 gap_s=2
+slow=/etc/systemd/system/quorumd.service.d/slow.conf
 
 # manual TITLE: the first commands of that section
 manual() {
@@ -46,6 +47,14 @@ each_has_its_own() { [ "$(guest_exec node1 "quorumctl group list | cat" | awk '$
 copies() { tail -n 30 "$VM_RUN/beats" | cut -d ' ' -f 2- | sort -u; }
 shows_new_version() { guest_exec "$1" "quorumctl node list | cat" | grep -E " $1 +up " | grep -qF "$version"; }
 
+# upgrade NODE: the new quorumd starts later than a takeover would, as on a machine that is short of processor time.
+# Beside the database, apt alone needs 80 s and more of an emulated processor.
+upgrade() {
+  guest_exec "$1" "printf '%s\n' '[Service]' 'ExecStartPre=/bin/sleep 12' >$slow && sed -i s/beta/$1/ /root/upgrade" &&
+    GUEST_EXEC_SECONDS=400 guest_exec "$1" "cd /root/new && bash -e ../upgrade </dev/null >../said" &&
+    guest_exec "$1" "rm $slow && systemctl daemon-reload"
+}
+
 # It is the main process, and has fed WatchdogSec since it started.
 # shellcheck disable=SC2016 # the guest's shell expands it
 is_watched() {
@@ -77,8 +86,9 @@ need "the unit is heard" 30 beats_since unit "$EPOCHREALTIME"
 before=$(copies) since=$EPOCHREALTIME
 
 for name in "${pg_nodes[@]}"; do
-  check "$name is upgraded" guest_exec "$name" "cd /root/new && bash -e ../upgrade </dev/null >../said"
+  check "$name is upgraded" upgrade "$name"
   need "it is up, with $version" 120 shows_new_version "$name"
+  need "the cluster is healthy" 120 pg_is_healthy "$name"
 done
 judge "the upgrade" "$since"
 

@@ -108,9 +108,9 @@ static int check(const struct qd_groups_ask *a, const json_t *status, const json
 		qd_ctl_complain("%s: %s is down: start quorumd there first", a->command, name);
 	else if (!json_is_string(json_object_get(node, "version")))
 		qd_ctl_complain("%s: %s has not told its version. A release before 0.4.0 cannot be asked: "
-				"run \"systemctl kill "
-				"--kill-whom=main --signal=USR2 quorumd\" there, as the manual says",
-				a->command, name);
+				"run \"quorumctl maintenance on %s && systemctl restart quorumd && "
+				"quorumctl maintenance off %s\" there",
+				a->command, name, name, name);
 	else
 		return 0;
 	return QD_CTL_DEGRADED;
