@@ -337,6 +337,7 @@ void qd_control_server_service(struct qd_control_server *s);
 /* The present state. Kept (copied); sent to the subscribers when it differs from the one before, with a new
  * sequence. Call it after every step. sequence, log_next and arbitration are the server's to set. */
 void qd_control_server_push(struct qd_control_server *s, const struct qd_control_snapshot *snapshot);
+bool qd_control_server_has_subscriber(const struct qd_control_server *s);
 
 /* Append one of the runner's lines about groups. */
 void qd_control_server_log_group(struct qd_control_server *s, struct qd_mono at, enum qd_trace_level level,

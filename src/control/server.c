@@ -250,6 +250,14 @@ void qd_control_server_push(struct qd_control_server *s, const struct qd_control
 	}
 }
 
+bool qd_control_server_has_subscriber(const struct qd_control_server *s)
+{
+	for (size_t i = 0; i < QD_CONTROL_CLIENTS_MAX; i++)
+		if (s->clients[i].fd >= 0 && s->clients[i].subscribed)
+			return true;
+	return false;
+}
+
 static const struct qd_control_line *append(struct qd_control_server *s, struct qd_control_ring *ring,
 					    struct qd_mono at, enum qd_trace_level level,
 					    enum qd_trace_code code, const char *text)

@@ -236,7 +236,7 @@ int qd_shell_run(struct qd_shell *s)
 		return 0;
 	if (qd_shell_open_store(s) != 0 || (s->net != NULL && qd_shell_begin(s) != 0))
 		return -QD_ERR_NOMEM;
-	qd_shell_notify_role(s, "READY=1\n");
+	qd_shell_notify_role(s);
 	for (;;) {
 		serve(s);
 		if (s->off)
@@ -269,7 +269,7 @@ int qd_shell_run(struct qd_shell *s)
 			wake = qd_mono_min(wake, cluster_deadline(s));
 		if (s->queue_count > 0)
 			wake = s->now;
-		int rc = qd_loop_arm(&s->loop, qd_mono_min(wake, qd_shell_notify_alive(s)));
+		int rc = qd_loop_arm(&s->loop, qd_mono_min(wake, qd_shell_notify_tick(s)));
 		if (rc == 0)
 			rc = qd_loop_step(&s->loop);
 		if (rc < 0) {
@@ -364,7 +364,7 @@ static void wait_to_retry(struct qd_shell *s)
 	const struct qd_mono again = qd_mono_add(qd_clock_now(), qd_span_ms(OPEN_AGAIN_MS));
 	for (s->now = qd_clock_now(); !s->shutting_down && qd_mono_before(s->now, again);
 	     s->now = qd_clock_now()) {
-		if (qd_loop_arm(&s->loop, qd_mono_min(again, qd_shell_notify_alive(s))) < 0 ||
+		if (qd_loop_arm(&s->loop, qd_mono_min(again, qd_shell_notify_tick(s))) < 0 ||
 		    qd_loop_step(&s->loop) < 0)
 			return;
 		s->queue_count = 0; /* the runner's events, with no core to take them */
@@ -385,7 +385,7 @@ static int open_node_or_wait(struct qd_shell *s)
 		close_node(s);
 		s->node.config.times = s->conf.times; /* all that there is to show */
 		qd_shell_show(s);
-		(void)sd_notifyf(0, "READY=1\nSTATUS=waits: %s", s->awaits);
+		(void)sd_notifyf(0, "STATUS=waits: %s", s->awaits);
 		wait_to_retry(s);
 		s->off = s->shutting_down;
 		if (s->off)

@@ -98,8 +98,8 @@ void qd_shell_store_at_least(struct qd_shell *s, uint64_t incarnation);	   /* th
 void qd_shell_store_disk(struct qd_shell *s, const struct qd_known_disk *disk); /* QD_ACTION_KNOW_DISK */
 
 /* shell_systemd.c */
-struct qd_mono qd_shell_notify_alive(const struct qd_shell *s);		 /* returns when it is due again */
-void qd_shell_notify_role(const struct qd_shell *s, const char *prefix); /* other lines for systemd, or "" */
+struct qd_mono qd_shell_notify_tick(const struct qd_shell *s); /* returns when it is due again */
+void qd_shell_notify_role(const struct qd_shell *s);
 void qd_shell_notify_stopping(const struct qd_shell *s);
 
 /* shell_watchdog.c */

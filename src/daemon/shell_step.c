@@ -109,7 +109,7 @@ static void note_owner(struct qd_shell *s, const struct qd_action *a)
 			     "stamps: %llu good, %llu refused, %llu failed, %llu without answer",
 			     (unsigned long long)c->good, (unsigned long long)c->conflict,
 			     (unsigned long long)c->failed, (unsigned long long)c->unknown);
-	qd_shell_notify_role(s, "");
+	qd_shell_notify_role(s);
 }
 
 static void perform(struct qd_shell *s, const struct qd_action *a)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Notifies systemd that the loop runs, of this node's role, and of how long a shutdown may take. */
+/* Notifies systemd that commands are answered and the loop runs, of this node's role, and of how long a shutdown may take. */
 #include "daemon/shell_state.h"
 
 #include <systemd/sd-daemon.h>
@@ -7,9 +7,31 @@
 enum {
 	LEAVE_S = 60, /* beyond the resources' own time to stop: leadership, vote and disk are handed over */
 	KEEPALIVES_PER_PERIOD = 4,
+	API_S = 10, /* then the start is complete without it: systemd would stop the groups at its own limit */
 };
 
-struct qd_mono qd_shell_notify_alive(const struct qd_shell *s)
+/* `systemctl start` returns at this, and the next command may be quorumctl. quorum-api subscribes once it has its socket. */
+static struct qd_mono notify_ready(const struct qd_shell *s)
+{
+	static struct qd_mono due; /* a process starts once */
+	if (due.ns == 0)
+		due = qd_mono_add(s->now, qd_span_ms(API_S * 1000LL));
+	if (due.ns == QD_NEVER.ns || s->shutting_down)
+		return QD_NEVER;
+	const bool lacks_api = s->api_program[0] != '\0' && s->runner.fd >= 0 &&
+			       !qd_control_server_has_subscriber(s->control);
+	if (lacks_api && qd_mono_before(s->now, due))
+		return due;
+	if (lacks_api)
+		qd_shell_log(QD_LEVEL_WARNING,
+			     "quorum-api has not connected within %d s: no command is answered until it does",
+			     API_S);
+	(void)sd_notify(0, "READY=1"); /* without systemd there is nobody to tell */
+	due = QD_NEVER;
+	return due;
+}
+
+static struct qd_mono notify_alive(const struct qd_shell *s)
 {
 	static struct qd_mono due; /* a process has one such watchdog */
 	uint64_t period_us = 0;
@@ -23,13 +45,18 @@ struct qd_mono qd_shell_notify_alive(const struct qd_shell *s)
 	return due;
 }
 
-void qd_shell_notify_role(const struct qd_shell *s, const char *prefix)
+struct qd_mono qd_shell_notify_tick(const struct qd_shell *s)
+{
+	return qd_mono_min(notify_ready(s), notify_alive(s));
+}
+
+void qd_shell_notify_role(const struct qd_shell *s)
 {
 	if (s->mine)
-		(void)sd_notifyf(0, "%sSTATUS=%s, epoch %llu", prefix,
-				 s->net != NULL ? "leader" : "disk holder", (unsigned long long)s->epoch);
+		(void)sd_notifyf(0, "STATUS=%s, epoch %llu", s->net != NULL ? "leader" : "disk holder",
+				 (unsigned long long)s->epoch);
 	else
-		(void)sd_notifyf(0, "%sSTATUS=%s", prefix, s->net != NULL ? "not the leader" : "standing by");
+		(void)sd_notifyf(0, "STATUS=%s", s->net != NULL ? "not the leader" : "standing by");
 }
 
 void qd_shell_notify_stopping(const struct qd_shell *s)

@@ -98,6 +98,50 @@ assert daemon.wait(60) == 0
 PY
 }
 
+# when_ready PROGRAM COMMAND...: runs the command at the moment when `systemctl start` would return
+when_ready() {
+  python3 - "$conf" "$@" <<'PY'
+import os, socket, subprocess, sys
+manager = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+manager.bind('')
+manager.settimeout(60)
+with open(os.path.dirname(sys.argv[1]) + '/log', 'ab') as log:
+    daemon = subprocess.Popen([sys.argv[2], '--config', sys.argv[1]], stdout=log, stderr=log,
+                              env={**os.environ, 'NOTIFY_SOCKET': '@' + manager.getsockname()[1:].decode()})
+try:
+    while b'READY=1' not in manager.recv(4096):
+        pass
+    sys.exit(subprocess.call(sys.argv[3:]))
+finally:
+    daemon.terminate()
+    daemon.wait(60)
+PY
+}
+
+# A copy of the programs in $BATS_TEST_TMPDIR/bin, whose quorum-api first runs the shell command $1.
+with_api() {
+  mkdir "$BATS_TEST_TMPDIR/bin"
+  cp build/quorumd build/quorum-{runner,spare,reexec,hold} "$BATS_TEST_TMPDIR/bin/"
+  printf '#!/bin/sh\n%s\nexec "%s/build/quorum-api" "$@"\n' "$1" "$PWD" >"$BATS_TEST_TMPDIR/bin/quorum-api"
+  chmod 755 "$BATS_TEST_TMPDIR/bin/quorum-api"
+}
+
+@test "a command is answered as soon as the start has returned, also while the start waits" {
+  local ask=(build/quorumctl status --json --socket "$BATS_TEST_TMPDIR/n1/run/api.sock")
+  with_api 'sleep 0.5' # as on a busy machine
+  run when_ready "$BATS_TEST_TMPDIR/bin/quorumd" "${ask[@]}"
+  [ "$(gojq -r .cluster <<<"$output")" = demo ]
+  rm "$BATS_TEST_TMPDIR/key"
+  run when_ready "$BATS_TEST_TMPDIR/bin/quorumd" "${ask[@]}"
+  [[ $output == *"$BATS_TEST_TMPDIR/key"* ]]
+}
+
+@test "a quorum-api that never answers does not fail the start" {
+  with_api 'exit 1'
+  when_ready "$BATS_TEST_TMPDIR/bin/quorumd" true
+  said 'quorum-api has not connected within 10 s'
+}
+
 @test "a path whose name is not known yet is asked for again, and all its addresses are tried" {
   tgt_start
   build/quorumctl disk format "$TGT_URL" --cluster demo

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """systemd for quorumd's unit, with Type=notify and Restart=on-failure. It ends when the main process has ended cleanly.
-usage: supervise.py COMMAND..."""
+usage: [READY_FILE=FILE] supervise.py COMMAND...     FILE is made when `systemctl start` would return"""
 
 import os
+import pathlib
 import select
 import signal
 import socket
@@ -22,8 +23,12 @@ def notified_pid(notify, main):
             text, [(_, _, sender)], _, _ = notify.recvmsg(4096, socket.CMSG_SPACE(CREDENTIALS.size))
         except BlockingIOError:
             return main
-        if text.startswith(b'MAINPID=') and CREDENTIALS.unpack(sender)[0] == main:
+        if CREDENTIALS.unpack(sender)[0] != main:
+            continue
+        if text.startswith(b'MAINPID='):
             main = int(text.partition(b'=')[2])
+        if text.startswith(b'READY=1') and 'READY_FILE' in os.environ:
+            pathlib.Path(os.environ['READY_FILE']).touch()
 
 
 def run(command, notify, ended):

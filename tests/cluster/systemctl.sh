@@ -10,7 +10,7 @@ supervise() {
   cd / || exit
   (
     # shellcheck disable=SC2086 # a command line
-    python3 -IS "${0%/*}/supervise.py" ${line:-quorumd}
+    READY_FILE=/run/quorumd.ready python3 -IS "${0%/*}/supervise.py" ${line:-quorumd}
     rm /run/quorumd.active
   ) </dev/null >>/var/lib/journal 2>&1 &
 }
@@ -25,8 +25,9 @@ start() {
   : >>/var/lib/journal
   before=$(failures)
   : >/run/quorumd.active
+  rm -f /run/quorumd.ready
   supervise
-  until quorumctl status >/dev/null 2>&1 || [ $? != 3 ]; do
+  until [ -e /run/quorumd.ready ]; do
     if ! is_active || [ "$(failures)" != "$before" ]; then echo "systemctl: quorumd has failed" >&2 && exit 1; fi
     sleep 0.05
   done
@@ -49,7 +50,6 @@ case $* in
 'stop quorumd') stop ;;
 'restart quorumd') stop && start ;;
 'reload quorumd') signal HUP ;;
-'kill --kill-whom=main --signal=USR2 quorumd') signal USR2 ;;
 'restart nginx') nginx -s stop && while pgrep --exact nginx >/dev/null; do sleep 0.05; done && /usr/sbin/nginx 2>/dev/null ;;
 'disable --now nginx' | daemon-reload) ;;
 *) echo "systemctl $*: not in this stand-in" >&2 && exit 1 ;;
