@@ -9,6 +9,7 @@
 #   SERVER_PATHS                  a case that sets it to 2 gets both portals, and dm-multipath
 #   SERVER_VOLUME=yes             the file system has 128 MiB and begins at 1 MiB, which leaves room for LVM or md
 #   SERVER_COPY=LUN               that one begins as a copy of the shared disk
+#   SERVER_PROCESSORS             of each node; 1
 #   SERVER_NVME=yes               the nodes reach the LUNs by NVMe/TCP
 # shellcheck source=vm-test/image.sh
 . "$VM_HERE/image.sh"
@@ -23,6 +24,7 @@ SERVER_COPY=
 # shellcheck disable=SC2034  # for cases
 SERVER_AGENT=/usr/lib/ocf/resource.d/quorumd/disk
 SERVER_VOLUME=no
+SERVER_PROCESSORS=1
 SERVER_NVME=${SERVER_NVME:-no}
 
 # server_disk LUN: its name on the nodes
@@ -104,7 +106,7 @@ servers_target_start() {
 }
 
 server_start() {
-  GUEST_QEMU=(-m 768 -drive "file=$IMAGE_ROOT,format=raw,if=virtio,snapshot=on")
+  GUEST_QEMU=(-m 768 -smp "$SERVER_PROCESSORS" -drive "file=$IMAGE_ROOT,format=raw,if=virtio,snapshot=on")
   guest_start "$1" server "${@:2}" volumes=$SERVER_VOLUME nvme="$SERVER_NVME"
   # shellcheck disable=SC2034  # for guest_start
   GUEST_QEMU=()

@@ -10,6 +10,9 @@
 pg_model=node_majority pg_nodes=(node1 node2 node3) pg_recover=''
 root=$VM_RUN/overlay/install
 gap_s=2
+# quorumd starts at real-time priority. Emulated, that takes seconds, in which a service on the same processor hardly runs.
+# shellcheck disable=SC2034  # for server_start
+SERVER_PROCESSORS=2
 slow=/etc/systemd/system/quorumd.service.d/slow.conf
 
 # manual TITLE: the first commands of that section

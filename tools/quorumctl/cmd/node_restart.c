@@ -108,9 +108,8 @@ static int check(const struct qd_groups_ask *a, const json_t *status, const json
 		qd_ctl_complain("%s: %s is down: start quorumd there first", a->command, name);
 	else if (!json_is_string(json_object_get(node, "version")))
 		qd_ctl_complain("%s: %s has not told its version. A release before 0.4.0 cannot be asked: "
-				"run \"quorumctl maintenance on %s && systemctl restart quorumd && "
-				"quorumctl maintenance off %s\" there",
-				a->command, name, name, name);
+				"restart it in maintenance, as the manual's page on upgrades says",
+				a->command, name);
 	else
 		return 0;
 	return QD_CTL_DEGRADED;
