@@ -16,9 +16,9 @@ static struct qd_mono notify_ready(const struct qd_shell *s)
 	static struct qd_mono due; /* a process starts once */
 	if (due.ns == 0)
 		due = qd_mono_add(s->now, qd_span_ms(API_S * 1000LL));
-	if (due.ns == QD_NEVER.ns || s->shutting_down)
-		return QD_NEVER;
-	const bool lacks_api = s->api_program[0] != '\0' && s->runner.fd >= 0 &&
+	if (due.ns == QD_NEVER.ns)
+		return due;
+	const bool lacks_api = !s->shutting_down && s->api_program[0] != '\0' && s->runner.fd >= 0 &&
 			       !qd_control_server_has_subscriber(s->control);
 	if (lacks_api && qd_mono_before(s->now, due))
 		return due;
@@ -67,6 +67,7 @@ void qd_shell_notify_stopping(const struct qd_shell *s)
 		t != NULL ? qd_span_add(qd_table_stop_span(t, NULL), s->conf.times.takeover) : QD_SPAN_ZERO;
 	const struct qd_span longest = groups.ns > s->conf.stop_timeout.ns ? groups : s->conf.stop_timeout;
 	const long long limit_us = longest.ns / 1000 + LEAVE_S * 1000000LL;
+	(void)notify_ready(s); /* systemd takes an exit before READY for a failure, and restarts quorumd */
 	(void)sd_notifyf(
 		0, "STOPPING=1\nEXTEND_TIMEOUT_USEC=%lld\nSTATUS=stopping the group and releasing the disk",
 		limit_us);

@@ -142,6 +142,24 @@ with_api() {
   said 'quorum-api has not connected within 10 s'
 }
 
+@test "a quorumd that is ended before quorum-api answers has not failed to start" {
+  with_api 'exit 1'
+  python3 - "$conf" "$BATS_TEST_TMPDIR/bin/quorumd" <<'PY'
+import os, socket, subprocess, sys
+manager = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+manager.bind('')
+manager.settimeout(60)
+daemon = subprocess.Popen([sys.argv[2], '--config', sys.argv[1]],
+                          env={**os.environ, 'NOTIFY_SOCKET': '@' + manager.getsockname()[1:].decode()})
+said = manager.recv(4096)
+daemon.terminate()
+while b'STOPPING=1' not in said:
+    said += manager.recv(4096)
+assert b'READY=1' in said, said
+assert daemon.wait(60) == 0
+PY
+}
+
 @test "a path whose name is not known yet is asked for again, and all its addresses are tried" {
   tgt_start
   build/quorumctl disk format "$TGT_URL" --cluster demo
