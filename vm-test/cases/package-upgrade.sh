@@ -37,10 +37,11 @@ need "the service runs on node1" [ -n "$before" ]
 
 for name in "${nodes[@]}"; do
   need "$name: apt takes the package for an upgrade" guest_exec "$name" \
-    "quorumctl maintenance on $name && apt-get install -y /root/new/quorumd_*.deb >/root/said && grep '^1 upgraded' /root/said"
+    "apt-get install -y /root/new/quorumd_*.deb >/root/said && grep '^1 upgraded' /root/said"
   check "that has not restarted quorumd" fails runs_installed "$name"
-  need "quorumd is restarted" guest_exec "$name" "systemctl restart quorumd"
-  need "the maintenance ends" wait_until 100 guest_exec "$name" "quorumctl maintenance off $name"
+  need "quorumd is restarted" guest_exec "$name" "quorumctl maintenance on $name && systemctl restart quorumd"
+  need "it has quorum" wait_until 100 guest_exec "$name" "quorumctl why >/dev/null"
+  need "the maintenance ends" guest_exec "$name" "quorumctl maintenance off $name"
   check "it is the new one" runs_installed "$name"
   need "the cluster is healthy" wait_until 120 is_healthy "$name"
   check "the service has run on" [ "$(server)" = "$before" ]
