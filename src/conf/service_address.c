@@ -4,6 +4,7 @@
 #include "conf/groups.h"
 #include "conf/networks.h"
 #include "conf/tree.h"
+#include "ocf/ip.h"
 
 #include <string.h>
 
@@ -22,7 +23,13 @@ bool qd_conf_service_address(const struct qd_table *t, uint32_t i, struct qd_add
 	    (strcmp(agent, "quorumd:address") != 0 && strcmp(agent, "heartbeat:IPaddr2") != 0))
 		return false;
 	(void)snprintf(text, sizeof(text), "%.*s", (int)strcspn(ip, "/"), ip);
-	return qd_address_parse(text, out);
+	struct qd_ip parsed;
+	if (!qd_ip_parse(text, &parsed) || parsed.family != AF_INET)
+		return qd_address_parse(text, out);
+	*out = (struct qd_address){.family =
+					   AF_INET}; /* the agents take more spellings, such as 10.001.0.7 */
+	memcpy(out->bytes, parsed.bytes, qd_ip_size(&parsed));
+	return true;
 }
 
 const char *qd_conf_service_interface(const struct qd_table *t, uint32_t i)
@@ -73,6 +80,9 @@ void qd_conf_service_addresses_check(struct qd_conf_tree *tree, const struct qd_
 		qd_conf_groups_path(groups, i, path);
 		qd_address_format(&a, text, sizeof(text));
 		const uint32_t id = qd_conf_node_with(conf, &a);
+		/* Earlier releases took the other spellings of IPv4 on a network of any role. */
+		const char *ip = qd_conf_parameter(groups, i, "ip");
+		const bool is_canonical = a.family != AF_INET || strncmp(ip, text, strcspn(ip, "/")) == 0;
 		if (id != 0)
 			(void)qd_conf_tree_fault(
 				tree, at,
@@ -80,14 +90,14 @@ void qd_conf_service_addresses_check(struct qd_conf_tree *tree, const struct qd_
 				"the service and the node each their own",
 				path, text, conf->nodes[id].name);
 		else if (n == NULL && named)
-			qd_conf_tree_message(
+			(is_canonical ? qd_conf_tree_message : qd_conf_tree_warning)(
 				tree, at,
 				"%s.parameters.ip: expected an address of a network for clients, "
 				"found %s, which is in none of `networks`; add its subnet there "
 				"with role: client",
 				path, text);
 		else if (n != NULL && !is_for_clients(n) && (named || n->has_role != 0))
-			qd_conf_tree_message(
+			(is_canonical ? qd_conf_tree_message : qd_conf_tree_warning)(
 				tree, at,
 				"%s.parameters.ip: expected an address of a network for clients, "
 				"found %s of %s, whose role is %s; take another one, or give that "

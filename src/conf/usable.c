@@ -138,6 +138,16 @@ static void check_switches(struct qd_conf_tree *tree, struct qd_conf_mark at, co
 	}
 }
 
+/* As ip(8) does, the agents read 010 as 8. A single digit after the zeros is the same in both bases. */
+static bool has_octal_number(const char *text)
+{
+	for (const char *at = text; *at != '\0'; at++)
+		if (*at == '0' && (at == text || at[-1] == '.' || at[-1] == '/') &&
+		    strspn(at + strspn(at, "0"), "0123456789") > 1)
+			return true;
+	return false;
+}
+
 /* By the parser of our own agent. */
 static void check_ip(struct qd_conf_tree *tree, struct qd_conf_mark at, const char *path, const char *agent,
 		     const char *ip)
@@ -150,6 +160,8 @@ static void check_ip(struct qd_conf_tree *tree, struct qd_conf_mark at, const ch
 	(void)snprintf(key, sizeof(key), "%s.parameters.ip", path);
 	if (!qd_ip_parse(ip, &parsed))
 		refuse(tree, at, key, "an IP address such as 192.0.2.7 or 2001:db8::7/64", ip);
+	else if (has_octal_number(parsed.family == AF_INET ? ip : ip + strcspn(ip, "/")))
+		refuse(tree, at, key, "numbers without leading zeros, which make them octal", ip);
 	else if (!is_unicast(&parsed))
 		refuse(tree, at, key, "a unicast address", ip);
 }

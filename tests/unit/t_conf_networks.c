@@ -32,7 +32,7 @@ static void refuses(const char *yaml, const char *message)
 
 static void refuses_wrong_entries(void)
 {
-	refuses(NETWORKS("a: 1, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q"),
+	refuses(NETWORKS("a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q"),
 		"f:5:11: networks: expected a map of 1 to 16 names");
 	refuses(NETWORKS("a b: {}"), "networks: expected a name of 1 to 31");
 	refuses(NETWORKS("x: 10.1.0.0/24"), "networks.x: expected a map like");
@@ -112,6 +112,28 @@ static void a_service_address_is_one(void)
 	UNIT_OK(strstr(messages.warning[0], "expected an IP address") != NULL);
 }
 
+static void a_padded_address_is_what_the_agent_sets(void)
+{
+	static const char yaml[] = "cluster: demo\nnodes: {a: {id: 1, addresses: [10.1.0.1]}}\n"
+				   "networks: {" SAN "}\n" SERVICE("10.3.0.010");
+	refuses(ONE SERVICE("10.1.0.010"), "f:5:1: groups.web.parameters.ip: expected numbers without "
+					   "leading zeros, which make them octal, found \"10.1.0.010\"");
+	refuses(ONE SERVICE("010.1.0.30"), "octal");
+	refuses(ONE SERVICE("10.1.0.30/024"), "octal");
+	refuses(ONE SERVICE("fd00::7/064"), "octal");
+	UNIT_EQUAL(parse(ONE SERVICE("fd00::0010/64"), &conf), 0);
+	UNIT_EQUAL(parse(ONE SERVICE("10.001.000.100"), &conf), 0);
+	unit_case("the checks of an address see every spelling");
+	refuses(ONE SERVICE("10.001.000.001"), "10.1.0.1 is the address of node a");
+	refuses(ONE SERVICE("0xa.1.0.1"), "10.1.0.1 is the address of node a");
+	UNIT_EQUAL(parse(NETWORKS(SAN) SERVICE("10.3.0.007"), &conf), 0);
+	UNIT_OK(strstr(messages.warning[0], "found 10.3.0.7 of san") != NULL);
+	unit_case("a stored configuration opens");
+	UNIT_EQUAL(qd_conf_parse_agreed(&(struct qd_conf_text){"f", yaml, strlen(yaml)}, &conf, &messages),
+		   0);
+	UNIT_EQUAL(messages.warning_count, 2);
+}
+
 static void is_written_as_it_was_read(void)
 {
 	static struct qd_conf_changes changes;
@@ -176,6 +198,8 @@ static const struct unit_test TESTS[] = {
 	{"roles say where nodes and services may have addresses", roles_bind_addresses},
 	{"no service gets the address of a node", a_node_keeps_its_address},
 	{"a service address that is none is refused, unless it is in force", a_service_address_is_one},
+	{"an address with leading zeros is checked as its agent reads it",
+	 a_padded_address_is_what_the_agent_sets},
 	{"it is written as it was read, and is a newer key", is_written_as_it_was_read},
 	{"metrics order the networks of the worked example", metrics_order_the_worked_example},
 };
