@@ -346,6 +346,7 @@ void qd_conf_tree_walk(struct qd_conf_tree *tree, yaml_document_t *document)
 		return;
 	}
 	qd_conf_yaml_check_tags(tree, document);
+	qd_conf_yaml_check_commas(tree, document);
 	w.waiting[w.waiting_count++] = (struct section){.map = root};
 	for (size_t i = 0; i < w.waiting_count; i++) {
 		struct section section = w.waiting[i];

@@ -27,4 +27,7 @@ int qd_conf_yaml_merge(struct qd_conf_tree *tree, yaml_document_t *document);
 /* Each tag that changes what a value means is a fault (conf/faults.h). */
 void qd_conf_yaml_check_tags(struct qd_conf_tree *tree, yaml_document_t *document);
 
+/* So is each value of a flow map that a comma has cut short. */
+void qd_conf_yaml_check_commas(struct qd_conf_tree *tree, yaml_document_t *document);
+
 #endif

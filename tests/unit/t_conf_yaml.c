@@ -199,7 +199,41 @@ static void refuses_tags(void)
 	UNIT_OK(messages.warning_count > 0 && strstr(messages.warning[0], "found a YAML tag") != NULL);
 }
 
+static struct qd_conf_text with_parameters(const char *map)
+{
+	const int len = snprintf(big, sizeof(big),
+				 "cluster: demo\nnodes: {alpha: {id: 1, addresses: [10.0.0.1]}}\n"
+				 "groups: {web: {command: /bin/true, parameters: %s}}\n",
+				 map);
+	return (struct qd_conf_text){"f", big, (size_t)len};
+}
+
+static void refuses_a_value_that_a_comma_cuts(void)
+{
+	static const char *const cut[] = {"{V: ro,nodev}", "{V: ro, nodev }", "{V: ro,nodev,noexec, W: 1}"};
+	static const char *const whole[] = {"{V: 'ro,nodev'}", "{V: ro,W: 1,}", "{V: ro, W: ''}",
+					    "{V: ro, W: {}}", "{V}"};
+	for (size_t i = 0; i < UNIT_COUNT(cut); i++) {
+		const struct qd_conf_text text = with_parameters(cut[i]);
+		unit_case("%s", cut[i]);
+		UNIT_EQUAL(-qd_conf_parse_cluster(&text, &conf, &messages), QD_ERR_CONFIG);
+		UNIT_EQUAL(messages.count, 1);
+		UNIT_TEXT(messages.text[0],
+			  "f:3:52: V: expected \"key: value\" after the comma, found a key alone; "
+			  "in {...} a value with a comma needs quotes");
+		UNIT_EQUAL(qd_conf_parse_agreed(&text, &conf, &messages), 0);
+		UNIT_OK(messages.warning_count > 0 && strstr(messages.warning[0], "needs quotes") != NULL);
+	}
+	for (size_t i = 0; i < UNIT_COUNT(whole); i++) {
+		const struct qd_conf_text text = with_parameters(whole[i]);
+		unit_case("%s", whole[i]);
+		UNIT_EQUAL(qd_conf_parse_cluster(&text, &conf, &messages), 0);
+	}
+}
+
 static const struct unit_test TESTS[] = {
+	{"a value that a comma cuts is refused, and is a warning in a stored configuration",
+	 refuses_a_value_that_a_comma_cuts},
 	{"a tag that changes a value is refused, and is a warning in a stored configuration", refuses_tags},
 	{"what is no YAML: the line and the mend, in words of this program", names_the_line_and_the_mend},
 	{"a letter of another code page: its line and column", names_the_line_of_a_wrong_letter},
