@@ -136,6 +136,27 @@ cib() {
   has 'files: priority: 2010'
 }
 
+@test "of several monitors the most frequent one is kept, with its own depth and reaction" {
+  cib "$(dummy db)"
+  deep="<op name='monitor' interval='10min' on-fail='stop'>$(pairs instance OCF_CHECK_LEVEL=20)</op>"
+  for edit in "s|<operations>|&$deep|" "s|</operations>|$deep&|"; do
+    import 1 "$edit" 'primitive db: only its most frequent monitor is imported'
+    has 'looks_alive_interval: 0s is_alive_interval: 10s restart_threshold'
+    has 'on_failure: {start: move}'
+    import 1 "$edit; s/10min/5s/"
+    has 'is_alive_interval: 5s check_depth: 20'
+    has 'on_failure: {start: move, monitor: stop}'
+  done
+}
+
+@test "a ban that another member's failure-timeout shortens is named" {
+  timeout=$(pairs meta failure-timeout=60)
+  cib "<group id='g'>$(dummy files)$(dummy db "$timeout")</group>"
+  import 1 '' 'group g: a ban ends with the shortest failure-timeout of its resources'
+  cib "<group id='g'>$timeout$(dummy files)$(dummy db)</group>"
+  import 0
+}
+
 @test "a ping with its rule becomes a check" {
   import 1 "$(with_ping 10.0.0.254 1)"
   [ "$(wc -l <findings)" = 1 ]
@@ -240,6 +261,27 @@ END
     has 'device: "/dev/disk/by-id/wwn-0x62" files:'
   done
   import 1 "$HERE; s|<resources>|&$(dummy guest)|" 'less fenced: primitive scsi: it lists no devices'
+}
+
+@test "storage that no parameter names as a device is found or named" {
+  storage_of_a_node
+  storage oraasm diskgroup=DATA
+  import 1 "$HERE" 'files: its disks are not known'
+  storage Filesystem device=tank/data fstype=zfs
+  import 1 '' 'files: its disks are not known'
+  import 0 "$HERE"
+  has_disks 62
+  storage iscsi portal=10.0.0.9:3260 target=iqn.2003-01.org.example:d
+  import 1 '' 'less fenced: primitive files: it attaches or mounts storage'
+  cib "$(dummy files)"
+  import 1 's/class="ocf" provider="heartbeat" type="Dummy"/class="systemd" type="srv.mount"/' 'files: it attaches or mounts storage'
+}
+
+@test "a fence device by a name that can change at a boot is refused" {
+  for device in sdb vdb xvdb nvme0n1 dm-3; do
+    cib "<primitive id='scsi' class='stonith' type='fence_scsi'>$(pairs instance devices=/dev/$device)</primitive>"
+    import 78 '' "expected a name in /dev/disk/by-id, found \"/dev/$device\""
+  done
 }
 
 @test "the device of fence_scsi becomes the disk of the group in vm-test" {

@@ -45,10 +45,12 @@ static const struct storage *storage_of(struct qd_cib *c, const struct qd_cib_re
 		{"Raid1", "raiddev", QD_PACEMAKER_DEVICE, false},
 		{"mdraid", "md_dev", QD_PACEMAKER_DEVICE, false},
 		{"vdo-vol", NULL, QD_PACEMAKER_DEVICE, false},
+		{"oraasm", NULL, QD_PACEMAKER_DEVICE, false},
 	};
 	for (const struct storage *s = agents; s < agents + QD_COUNT(agents); s++)
 		if (qd_cib_is_among(qd_cib_agent(r, "type"), s->type) &&
-		    (!s->may_be_file || qd_conf_is_block_device(qd_cib_parameter(c, r, s->parameter, ""))))
+		    (!s->may_be_file || qd_cib_is_among(qd_cib_parameter(c, r, "fstype", ""), "zfs") ||
+		     qd_conf_is_block_device(qd_cib_parameter(c, r, s->parameter, ""))))
 			return s;
 	return NULL;
 }
@@ -251,6 +253,27 @@ static void report_other_devices(struct qd_cib *c, const struct qd_cib_resource 
 	}
 }
 
+/* It gets no placeholder: a disk cannot be reserved before the login to its target, and a unit may mount a share. */
+static void report_attached(struct qd_cib *c, const struct qd_cib_resource *r)
+{
+	const char *type = qd_cib_agent(r, "type"), *suffix = strrchr(type, '.');
+	if (qd_cib_is_among(type, "iscsi") || (suffix != NULL && qd_cib_is_among(suffix, ".mount")))
+		qd_cib_report(
+			c, QD_CIB_FENCING, r->xml,
+			"it attaches or mounts storage: attach a shared disk at boot, and make sure that "
+			"an ocf:quorumd:disk has it");
+}
+
+/* The kernel numbers these in the order in which it finds them. */
+static bool is_kernel_name(const char *device)
+{
+	static const char *const prefixes[] = {"/dev/sd", "/dev/vd", "/dev/xvd", "/dev/nvme", "/dev/dm-"};
+	for (size_t i = 0; i < QD_COUNT(prefixes); i++)
+		if (strncmp(device, prefixes[i], strlen(prefixes[i])) == 0)
+			return true;
+	return false;
+}
+
 static bool has_group_without_disks(struct qd_cib *c)
 {
 	for (uint32_t i = 0; i < c->group_count; i++) {
@@ -285,7 +308,7 @@ static void read_agent(struct qd_cib *c, const struct qd_cib_resource *r)
 		list += len;
 		if (fits && was_found(c, device))
 			continue;
-		if (!fits || strncmp(device, "/dev/sd", 7) == 0)
+		if (!fits || is_kernel_name(device))
 			qd_cib_report(c, QD_CIB_REFUSED, r->xml,
 				      "devices: expected a name in /dev/disk/by-id, found \"%s\"", device);
 		else
@@ -307,6 +330,7 @@ void qd_cib_read_fencing(struct qd_cib *c)
 	for (const struct qd_cib_resource *r = c->resources; r < c->resources + c->resource_count; r++) {
 		if (!r->fenced && is_storage(c, r))
 			report_unfenced(c, r);
+		report_attached(c, r);
 		if (qd_cib_is_disk(r) || !qd_cib_is_among(qd_cib_agent(r, "class"), "ocf"))
 			continue;
 		report_other_devices(c, r, r->xml);

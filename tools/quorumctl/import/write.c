@@ -17,8 +17,8 @@ static const int64_t FOR_EVER_MS = INT64_C(720) * 3600 * 1000; /* the longest pe
 struct operations {
 	int64_t start_ms, stop_ms, check_ms;
 	int64_t shortest_ms, longest_ms; /* intervals of monitors; 0: there is none */
-	int32_t depth;
-	bool stops; /* after a failed monitor */
+	int32_t depth;			 /* of the most frequent monitor */
+	bool stops;			 /* when that one fails */
 };
 
 /* In quotes unless every reader of YAML takes it for a text. */
@@ -84,14 +84,18 @@ static const char *option_of(struct qd_cib *c, struct qd_xml *op, const char *na
 			  qd_cib_meta(c, op, name, qd_cib_meta(c, c->operation_defaults, name, fallback)));
 }
 
-static void read_monitor(struct qd_cib *c, struct qd_xml *op, int64_t interval_ms, struct operations *o)
+/* Only the thorough check calls the agent of a running service, so it stands for the most frequent monitor. */
+static void read_monitor(struct qd_cib *c, struct qd_xml *op, int64_t interval_ms, bool stops,
+			 struct operations *o)
 {
 	const int32_t depth =
 		qd_cib_score(c, op, qd_cib_value(c, op, "instance_attributes", "OCF_CHECK_LEVEL", "0"));
-	o->depth = depth > o->depth ? depth : o->depth;
 	o->longest_ms = interval_ms > o->longest_ms ? interval_ms : o->longest_ms;
-	if (interval_ms != 0 && (o->shortest_ms == 0 || interval_ms < o->shortest_ms))
+	if (interval_ms != 0 && (o->shortest_ms == 0 || interval_ms < o->shortest_ms)) {
 		o->shortest_ms = interval_ms;
+		o->depth = depth;
+		o->stops = stops;
+	}
 }
 
 /* `op` NULL: that action has none, so only op_defaults applies. */
@@ -121,17 +125,17 @@ static void read_operation(struct qd_cib *c, struct qd_xml *op, struct operation
 	}
 	const int64_t timeout_ms = qd_cib_duration_ms(c, op, option_of(c, op, "timeout", "20s"));
 	const int64_t interval_ms = qd_cib_duration_ms(c, op, qd_xml_get(op, "interval", "0"));
+	const bool stops = qd_cib_is_among(name, "monitor") && interval_ms != 0 &&
+			   qd_cib_is_among(option_of(c, op, "on-fail", ""), "stop");
 	if (qd_cib_is_among(name, "start")) {
 		o->start_ms = timeout_ms;
 	} else if (qd_cib_is_among(name, "stop")) {
 		o->stop_ms = timeout_ms;
 	} else {
 		o->check_ms = timeout_ms > o->check_ms ? timeout_ms : o->check_ms;
-		read_monitor(c, op, interval_ms, o);
+		read_monitor(c, op, interval_ms, stops, o);
 	}
-	if (qd_cib_is_among(name, "monitor") && qd_cib_is_among(option_of(c, op, "on-fail", ""), "stop"))
-		o->stops = true;
-	else
+	if (!stops)
 		check_on_fail(c, op, name);
 }
 
@@ -157,13 +161,16 @@ static bool write_operations(struct qd_cib *c, struct qd_yaml *y, const struct q
 	write_duration(y, INDENT "stop_timeout", own.stop_ms != 0 ? own.stop_ms : usual_ms);
 	write_duration(y, INDENT "check_timeout", o->check_ms != 0 ? o->check_ms : usual_ms);
 	if (o->longest_ms != 0) {
-		write_duration(y, INDENT "looks_alive_interval",
-			       o->shortest_ms < o->longest_ms ? o->shortest_ms : 0);
-		write_duration(y, INDENT "is_alive_interval", o->longest_ms);
+		write_duration(y, INDENT "looks_alive_interval", 0);
+		write_duration(y, INDENT "is_alive_interval", o->shortest_ms);
 	} else {
 		qd_cib_report(c, QD_CIB_DIFFERS, r->xml,
 			      "it has no recurring monitor, but quorumd will check it");
 	}
+	if (o->shortest_ms < o->longest_ms)
+		qd_cib_report(
+			c, QD_CIB_DIFFERS, r->xml,
+			"only its most frequent monitor is imported; check_depth makes that one deeper");
 	if (o->depth != 0)
 		qd_yaml_add(y, INDENT "check_depth: %d\n", o->depth);
 	return o->stops;
@@ -367,10 +374,18 @@ static void write_relation(const struct qd_cib *c, struct qd_yaml *y, const char
 /* Pacemaker sets no limit to failovers, and a node stays banned as long as it remembers the failure. */
 static void write_bans(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib_group *g)
 {
-	int64_t least_ms = FOR_EVER_MS;
-	for (const struct qd_cib_resource *r = c->resources; r < c->resources + c->resource_count; r++)
-		if (c->groups[r->group].home == g->home && failure_ms(c, r) < least_ms)
-			least_ms = failure_ms(c, r);
+	int64_t least_ms = FOR_EVER_MS, most_ms = 0;
+	for (const struct qd_cib_resource *r = c->resources; r < c->resources + c->resource_count; r++) {
+		if (c->groups[r->group].home != g->home)
+			continue;
+		const int64_t ms = failure_ms(c, r);
+		least_ms = ms < least_ms ? ms : least_ms;
+		most_ms = ms > most_ms ? ms : most_ms;
+	}
+	if (least_ms < most_ms)
+		qd_cib_report(c, QD_CIB_DIFFERS, g->xml,
+			      "a ban ends with the shortest failure-timeout of its resources, whichever has "
+			      "failed");
 	if (!g->farm)
 		qd_yaml_add(y, "    failover_threshold: 1000\n");
 	write_duration(y, "    retry_period", least_ms);
