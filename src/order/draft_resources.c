@@ -121,9 +121,11 @@ static bool replace_host(json_t *check, const char *old, const char *fresh)
 	if (text == NULL)
 		return true;
 	const char *host = strstr(text, "://") != NULL ? strstr(text, "://") + 3 : text;
+	const char *user_end = memrchr(host, '@', strcspn(host, "/?#"));
+	host = user_end != NULL ? user_end + 1 : host;
 	const size_t len = strcspn(old, "/"), brackets = *host == '[' ? 1 : 0;
 	if (strncmp(host + brackets, old, len) != 0 ||
-	    strchr(brackets != 0 ? "]" : ":/", host[brackets + len]) == NULL)
+	    strchr(brackets != 0 ? "]" : ":/?#", host[brackets + len]) == NULL)
 		return true;
 	const bool ipv6 = strchr(fresh, ':') != NULL;
 	json_t *changed = json_sprintf("%.*s%s%.*s%s%s", (int)(host - text), text, ipv6 ? "[" : "",

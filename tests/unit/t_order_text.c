@@ -564,7 +564,24 @@ static void name_the_reason(void)
 	}
 }
 
+#define CHECKED(ip)                                                                                          \
+	"cluster: demo\nnodes: {alpha: {id: 1, addresses: [10.0.0.1]}}\ngroups:\n  web:\n"                   \
+	"    type: ocf:quorumd:address\n    parameters: {ip: " ip "}\n"                                      \
+	"    check_tcp: [\"" ip ":80\", \"10.0.0.70:80\"]\n    check_http:\n"                                \
+	"    - \"http://user:secret@" ip ":8080/\"\n    - \"http://" ip "?to=a@b\"\n"                        \
+	"    - \"http://10.0.0.7:secret@proxy/\"\n    - \"http://proxy/a@10.0.0.7/\"\n"
+
+static void follow_an_address(void)
+{
+	static char text[TEXT_BYTES] = CHECKED("10.0.0.7");
+	const struct step set = {QD_VERB_RESOURCE_SET, "web",
+				 "{\"resource\": \"web\", \"settings\": {\"ip\": \"10.0.0.8\"}}"};
+	UNIT_EQUAL(order(text, set, NULL), QD_RESULT_DONE);
+	UNIT_TEXT(text, CHECKED("10.0.0.8"));
+}
+
 static const struct unit_test TESTS[] = {
+	{"the host of a check follows a changed address", follow_an_address},
 	{"a refusal names its reason", name_the_reason},
 	{"start, stop, pause, drain and maintenance change one line", steer},
 	{"owners, nodes, votes, networks, scripts and new groups change their own lines", configure},
