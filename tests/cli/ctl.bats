@@ -190,3 +190,11 @@ END
   [ "$(bash_offers quorumctl handover g)" = gamma ]
   [ "$(zsh_offers quorumctl config show --for '' | xargs)" = "alpha beta gamma" ]
 }
+
+@test "an option whose earlier value is dropped gets a warning" {
+  add=(quorumctl group add web --socket "$BATS_TEST_TMPDIR/none" --yes --address 10.0.0.7)
+  run -3 "${add[@]}" --address=10.0.0.8
+  [ "${lines[0]}" = 'warning: --address is given again; this value replaces the one before' ]
+  run -3 "${add[@]}" --address 10.0.0.7
+  [[ $output != *warning* ]]
+}

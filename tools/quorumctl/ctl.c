@@ -43,6 +43,17 @@ static void fill_long_options(const struct qd_ctl_option *options, size_t count,
 	}
 }
 
+/* An entry may also hold a default, which is none of the `count` arguments. */
+static bool was_given(const struct qd_ctl_option *o, char *const *argv, int count)
+{
+	for (int i = 1; i < count; i++) {
+		const char *equals = strchr(argv[i], '=');
+		if (*o->value == argv[i] || (equals != NULL && *o->value == equals + 1))
+			return true;
+	}
+	return false;
+}
+
 static int parse_options(int argc, char **argv, const struct qd_ctl_option *options, size_t count,
 			 const struct option *names)
 {
@@ -57,10 +68,14 @@ static int parse_options(int argc, char **argv, const struct qd_ctl_option *opti
 		if (result == ':' || result == '?')
 			return QD_CTL_MISUSE("%s: %s %s; see --help", argv[0], o->name,
 					     result == ':' ? "needs a value" : "takes no value");
-		if (o->flag != NULL)
+		if (o->flag != NULL) {
 			*o->flag = true;
-		else
-			*o->value = optarg;
+			continue;
+		}
+		if (*o->value != NULL && was_given(o, argv, i) && strcmp(*o->value, optarg) != 0)
+			qd_print(stderr, "warning: %s is given again; this value replaces the one before",
+				 o->name);
+		*o->value = optarg;
 	}
 	return 0;
 }
