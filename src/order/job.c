@@ -648,18 +648,28 @@ static json_t *running_of(const json_t *named)
 	return names;
 }
 
-/* A failed instance, if `name` is the only one that runs; else NULL. The same cause may keep `name` from starting again. */
-static const char *failed_beside_last(const json_t *named, const char *name)
+/* Another instance that `is_so`, if `name` is the only one that runs; else NULL. */
+static const char *beside_last(const json_t *named, const char *name, bool (*is_so)(const json_t *))
 {
-	const char *failed = NULL;
+	const char *other = NULL;
 	for (size_t i = json_array_size(named); i-- > 0;) {
 		const json_t *g = json_array_get(named, i);
 		const bool is_it = strcmp(qd_text_at(g, "name"), name) == 0;
 		if (qd_shown_is_online(g) != is_it)
 			return NULL;
-		failed = qd_shown_has_failed(g) ? qd_text_at(g, "name") : failed;
+		other = is_so(g) ? qd_text_at(g, "name") : other;
 	}
-	return failed;
+	return other;
+}
+
+static void await_instance(struct qd_job *j, const char *changing)
+{
+	j->delay_ms = QD_WATCH_AGAIN_MS;
+	if (++j->waits >= SURVEY_TRIES)
+		fail(j, QD_RESULT_BUSY,
+		     "only %s runs, and %s is still starting or stopping: try again later, or name the "
+		     "instance to restart it anyway",
+		     steered(j), changing);
 }
 
 static void restart(struct qd_job *j, const json_t *named)
@@ -667,7 +677,9 @@ static void restart(struct qd_job *j, const json_t *named)
 	if (j->instances == NULL)
 		j->instances = running_of(named);
 	const char *farm = qd_shown_farm(json_array_get(named, 0));
-	const char *failed = failed_beside_last(named, steered(j));
+	/* The same cause may keep the last one from starting again. */
+	const char *failed = beside_last(named, steered(j), qd_shown_has_failed);
+	const char *changing = beside_last(named, steered(j), qd_shown_is_changing);
 	if (json_array_size(j->instances) == 0)
 		fail(j, QD_RESULT_FAILED, "out of memory");
 	else if (farm != NULL && strcmp(farm, j->name) == 0 && !has(j, "wait"))
@@ -678,6 +690,8 @@ static void restart(struct qd_job *j, const json_t *named)
 		     "only %s runs, and %s has failed: first fix the cause and run \"quorumctl group reset "
 		     "%s\", or name the instance to restart it anyway",
 		     steered(j), failed, j->name);
+	else if (QD_RULE(FARM_LAST_SPARED) && changing != NULL)
+		await_instance(j, changing);
 	else
 		post_group(j, "restart", steered(j), resource_of(j));
 }

@@ -25,7 +25,8 @@ struct cluster {
 	bool is_leaderless;
 	bool is_unreported; /* it knows only of its own instance */
 	uint32_t failed;    /* a bit for each instance that does not run */
-	const char *gamma;  /* in /v1/status; NULL: a member of this release */
+	uint32_t starting;
+	const char *gamma; /* in /v1/status; NULL: a member of this release */
 };
 
 static json_t *groups_of(const struct cluster *c)
@@ -34,7 +35,9 @@ static json_t *groups_of(const struct cluster *c)
 	for (size_t i = 0; i < NODES; i++) {
 		const bool is_known = !c->is_unreported || i == 1;
 		const bool runs = (c->failed >> i & 1) == 0;
-		const char *state = runs ? "online" : "failed";
+		const char *state = (c->starting >> i & 1) != 0 ? "online pending"
+				    : runs			? "online"
+								: "failed";
 		json_t *group =
 			json_pack("{s:s+,s:s,s:s,s:s?,s:o}", "name", "web@", NAMES[i], "farm", "web", "state",
 				  is_known ? state : "unknown", "node", is_known && runs ? NAMES[i] : NULL,
@@ -123,6 +126,21 @@ static void a_restart_spares_the_last(void)
 	}
 }
 
+static void a_restart_waits_for_a_second_instance(void)
+{
+	struct qd_job j;
+	qd_job_begin(&j, QD_VERB_GROUP_RESTART, "web", json_pack("{s:b}", "wait", true));
+	UNIT_OK(!acts(&j, (struct cluster){.starting = 6}, 10 * MOMENT_MS));
+	UNIT_OK(acts(&j, (struct cluster){.starting = 4}, MOMENT_MS));
+	UNIT_TEXT(j.path, "/v1/groups/web@alpha/restart");
+	qd_job_free(&j);
+	unit_case("none comes");
+	qd_job_begin(&j, QD_VERB_GROUP_RESTART, "web", json_pack("{s:b}", "wait", true));
+	UNIT_OK(!acts(&j, (struct cluster){.starting = 6}, LONG_MS));
+	UNIT_OK(j.stage == QD_JOB_ENDED && j.result == QD_RESULT_BUSY);
+	qd_job_free(&j);
+}
+
 static void a_maintenance_waits(void)
 {
 	struct qd_job j;
@@ -173,6 +191,7 @@ static const struct unit_test TESTS[] = {
 	{"so does the beginning of a maintenance", a_maintenance_waits},
 	{"if that stays unknown, the order fails and changes nothing", the_wait_ends},
 	{"a farm's restart spares its last instance, unless that is named", a_restart_spares_the_last},
+	{"... and waits while the others start or stop", a_restart_waits_for_a_second_instance},
 	{"a member that has not told its version is not taken for an earlier release",
 	 only_an_earlier_release_prevents_steps},
 };
