@@ -51,6 +51,16 @@ static bool is_under_way(const json_t *group, const json_t *old)
 	return (is(group, "pending") && !stays_down) || is_unprobed || qd_shown_is_unreported(group);
 }
 
+/* It may be dead. The next quorumd would wait for it beyond the lease, while this one goes on without it. */
+static bool misses_heartbeats(const json_t *node)
+{
+	const json_t *links = json_object_get(node, "links");
+	for (size_t i = 0; i < json_array_size(links); i++)
+		if (is(json_array_get(links, i), "up") && number(json_array_get(links, i), "missed") == 0)
+			return false;
+	return json_array_size(links) > 0;
+}
+
 bool qd_restart_is_settled(const struct qd_sight *s, const char *name, const struct qd_sight *before,
 			   char why[QD_VERB_WHY_MAX])
 {
@@ -70,6 +80,8 @@ bool qd_restart_is_settled(const struct qd_sight *s, const char *name, const str
 		const char *state = qd_text_at(other, "state");
 		if (is(other, "member") && (strcmp(state, "leaving") == 0 || strcmp(state, "down") == 0))
 			return object(why, "%s is %s", qd_text_at(other, "name"), state);
+		if (is(other, "member") && misses_heartbeats(other))
+			return object(why, "%s misses heartbeats", qd_text_at(other, "name"));
 	}
 	for (size_t i = 0; i < json_array_size(groups_of(s)); i++) {
 		const json_t *g = json_array_get(groups_of(s), i);

@@ -46,6 +46,8 @@ static void verdicts(void)
 		{"a is unfit now (flaps)", .a = "'unfit':'flaps'"},
 		{"b is leaving", true, .b = "'state':'leaving'"},
 		{"b is down", true, .b = "'state':'down'"},
+		{"b misses heartbeats", true, .b = "'links':[{'up':true,'missed':1},{'up':false}]"},
+		{"", .b = "'links':[{'up':true,'missed':3},{'up':true,'missed':0}]"},
 		{"b is no longer a member", .b = "'state':'down','member':false"},
 		{"group db is unknown", true, .group = "'state':'unknown'", .old_group = PARTIAL},
 		{"", .group = PARTIAL, .old_group = PARTIAL},
