@@ -225,6 +225,21 @@ void qd_shell_order_group(void *context, const char *group, bool reset, uint32_t
 		order_group(s, id, false, to);
 }
 
+/* For a group without a node. In a new view that may only be unknown, and the client repeats its order. */
+static void refuse_nodeless(struct qd_shell *s, uint32_t id, const char *group, const char *advice)
+{
+	const struct qd_groups *g = qd_shell_groups_core(s->groups);
+	const uint32_t at = qd_groups_index(g, id);
+	if (g->lease.leader == 0)
+		qd_control_server_reply(s->control, QD_REPLY_NO_VIEW);
+	else if (at < g->count && qd_groups_shown_why(g, &g->slots[at]) == QD_WHY_UNREPORTED)
+		qd_control_server_refuse(s->control, QD_REPLY_BUSY,
+					 "it is not known yet where group %s runs: ask again", group);
+	else
+		qd_control_server_refuse(s->control, QD_REPLY_FAILED, "group %s runs nowhere%s", group,
+					 advice);
+}
+
 void qd_shell_order_resource(void *context, const char *group, const char *resource, bool reset)
 {
 	struct qd_shell *s = context;
@@ -239,8 +254,7 @@ void qd_shell_order_resource(void *context, const char *group, const char *resou
 						       .to = qd_group_id(resource),
 						       .reset = reset});
 	else
-		qd_control_server_refuse(s->control, QD_REPLY_FAILED,
-					 "group %s runs nowhere, and only what is online can fail", group);
+		refuse_nodeless(s, id, group, ", and only what is online can fail");
 }
 
 void qd_shell_order_restart(void *context, const char *group, const char *resource)
@@ -257,10 +271,8 @@ void qd_shell_order_restart(void *context, const char *group, const char *resour
 	if (node != 0)
 		order_resource(s, node, order);
 	else
-		qd_control_server_refuse(s->control, QD_REPLY_FAILED,
-					 "group %s runs nowhere: \"quorumctl group show\" says why, and "
-					 "\"group start\" starts it",
-					 group);
+		refuse_nodeless(s, order.group, group,
+				": \"quorumctl group show\" says why, and \"group start\" starts it");
 }
 
 static void order_node(struct qd_shell *s, uint32_t node, enum qd_rpc_kind kind)

@@ -183,3 +183,13 @@ teardown() {
   ls -l "$RUN_DIRS"/*/output
   [ "$(ctl 2 log --resource box --json | gojq -r .resource | sort -u)" = box ]
 }
+
+@test "a node that cannot know where a group runs does not say that it runs nowhere" {
+  for n in 3 2 1; do node_stop $n; done
+  node_start 3
+  tgt_wait 30 ctl 3 group list
+  run -2 ctl 3 group restart web
+  [[ $output == *'there is no quorum'* ]]
+  run -2 ctl 3 resource fail web/server
+  [[ $output == *'there is no quorum'* ]]
+}
