@@ -23,6 +23,20 @@ bool qd_apply_begins_maintenance(const struct qd_table *old, const struct qd_tab
 	return false;
 }
 
+bool qd_apply_keep_maintenance(struct qd_splice *earlier, const struct qd_table *groups,
+			       const struct qd_splice *in_force)
+{
+	for (uint32_t i = 0; i < groups->group_count; i++) {
+		const char *const *path =
+			QD_PATH("groups", qd_table_key(groups, &qd_table_groups(groups)[i]), "maintenance");
+		json_t *nodes = qd_splice_get(in_force, path);
+		if ((nodes != NULL || qd_splice_get(earlier, path) != NULL) &&
+		    !qd_splice_set(earlier, path, nodes))
+			return false;
+	}
+	return true;
+}
+
 void qd_apply_print_restarts(FILE *to, const struct qd_table *old, const struct qd_table *fresh)
 {
 	uint32_t count = 0;

@@ -5,6 +5,7 @@
 #define QD_ORDER_APPLY_H
 
 #include "group/table.h"
+#include "order/splice.h"
 #include "order/verbs.h"
 
 #include <stdio.h>
@@ -15,6 +16,10 @@
  * `why` names the key. */
 bool qd_apply_begins_maintenance(const struct qd_table *old, const struct qd_table *fresh,
 				 char why[QD_VERB_WHY_MAX]);
+
+/* Gives each group of an earlier text, which `groups` lists, the maintenance that is in force. False: as qd_splice_set(). */
+bool qd_apply_keep_maintenance(struct qd_splice *earlier, const struct qd_table *groups,
+			       const struct qd_splice *in_force);
 
 /* The resources whose script gets another text, in one line; nothing where there are none. */
 void qd_apply_print_restarts(FILE *to, const struct qd_table *old, const struct qd_table *fresh);

@@ -47,6 +47,27 @@ maintained() {
   ctl 3 maintenance off beta # else its runner outlives the test
 }
 
+@test "a change that a maintenance has overtaken is stale, so its order is redone" {
+  ctl 3 config show --json | gojq -c '{from: .configuration, text: (.text + "# more\n")}' >"$T/change"
+  ctl 3 maintenance on --group web
+  run -0 curl -s --unix-socket "$T/n3/run/api.sock" http://x/v1/config -d "@$T/change"
+  ctl 3 maintenance off --all
+  [ "$(gojq -r .reply <<<"$output")" = stale ]
+}
+
+@test "a rollback neither ends nor begins a maintenance" {
+  ctl 3 group stop db
+  ctl 3 maintenance on --group web
+  ctl 3 config rollback --yes
+  tgt_wait 30 is 3 db 'online on alpha'
+  [ "$(maintained)" = web ]
+  ctl 3 group stop db
+  ctl 3 maintenance off --all
+  ctl 3 config rollback --yes
+  tgt_wait 30 is 3 db 'online on alpha'
+  [ "$(maintained)" = '' ]
+}
+
 @test "maintenance --group leaves the node's other groups supervised, and --all means every node" {
   run -0 ctl 3 maintenance on --group web
   [[ $output == *'maintenance off --group web'* ]]

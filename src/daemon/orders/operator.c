@@ -168,6 +168,15 @@ static bool may_store(struct qd_operator *o)
 	return !m->overdue;
 }
 
+/* A text that another change has overtaken seems to undo that one, so an objection to it means nothing. */
+static void refuse_change(struct qd_operator *o, const struct qd_control_reply *r)
+{
+	if (qd_tag_compare(o->from, o->config.node->cluster.stored.header.tag) < 0)
+		qd_control_server_reply(o->config.control, QD_REPLY_STALE);
+	else
+		qd_control_server_refuse(o->config.control, r->reply, "%s", r->why);
+}
+
 /* The leader checks the change against what runs, or a member in place of an older leader.
  * A transient objection refuses it only with `last`. */
 static bool is_compatible(struct qd_operator *o, bool last)
@@ -177,7 +186,7 @@ static bool is_compatible(struct qd_operator *o, bool last)
 		o->config.validate_change(o->config.context, &o->proposal, true, &r);
 	if (r.reply == QD_REPLY_DONE || (r.reply == QD_REPLY_BUSY && !last))
 		return true;
-	qd_control_server_refuse(o->config.control, r.reply, "%s", r.why);
+	refuse_change(o, &r);
 	return false;
 }
 
@@ -218,7 +227,7 @@ static void prechecked(struct qd_operator *o, const struct qd_control_reply *r)
 	struct qd_event ev = {.kind = QD_EVENT_CHANGE};
 	o->prechecking = false;
 	if (r->reply != QD_REPLY_DONE) {
-		qd_control_server_refuse(o->config.control, r->reply, "%s", r->why);
+		refuse_change(o, r);
 		return;
 	}
 	o->proposal.unasked = qd_precheck_unheard(o->config.precheck);

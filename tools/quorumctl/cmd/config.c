@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/quorumctl/api.h"
 #include "tools/quorumctl/ctl.h"
+#include "order/apply.h"
 #include "os/print.h"
 #include "tools/quorumctl/json_schema.h"
 #include "tools/quorumctl/edit.h"
@@ -319,17 +320,28 @@ static int run_history(int argc, char **argv)
 static int roll_back(const char *version)
 {
 	static struct qd_edit earlier;
+	struct qd_splice restored = {0}, in_force = {0};
 	int status = open_both(version, &earlier);
-	earlier.text.name = "the earlier configuration";
+	if (status == 0 && !(qd_splice_open(&restored, earlier.text.text, earlier.text.len_bytes) &&
+			     qd_splice_open(&in_force, edit.text.text, edit.text.len_bytes) &&
+			     qd_apply_keep_maintenance(&restored, earlier.groups, &in_force)))
+		status = QD_CTL_FAIL(
+			QD_ERR_REFUSED,
+			"config rollback: that version cannot be edited to keep the maintenance as it is; "
+			"use \"quorumctl config edit\"");
+	const struct qd_conf_text stored = {"the earlier configuration", restored.text,
+					    restored.outline.len_bytes};
 	if (status == 0)
-		status = qd_edit_check_config(&edit, &earlier.text);
+		status = qd_edit_check_config(&edit, &stored);
 	if (status == 0) {
 		size_t len = 0;
-		char *text = qd_conf_normalize(&earlier.text, QD_CONF_STORED, &len);
+		char *text = qd_conf_normalize(&stored, QD_CONF_STORED, &len);
 		status = text != NULL ? qd_ctl_order_apply(&edit, text, len)
 				      : QD_CTL_FAIL(QD_ERR_NOMEM, "config rollback: out of memory");
 		free(text);
 	}
+	qd_splice_close(&in_force);
+	qd_splice_close(&restored);
 	qd_edit_close(&earlier);
 	qd_edit_close(&edit);
 	return status;
