@@ -212,7 +212,7 @@ static void refuses_a_value_that_a_comma_cuts(void)
 {
 	static const char *const cut[] = {"{V: ro,nodev}", "{V: ro, nodev }", "{V: ro,nodev,noexec, W: 1}"};
 	static const char *const whole[] = {"{V: 'ro,nodev'}", "{V: ro,W: 1,}", "{V: ro, W: ''}",
-					    "{V: ro, W: {}}", "{V}"};
+					    "{V: ro, W: {}}",  "{V}",		"{V: ro, W: !!str }"};
 	for (size_t i = 0; i < UNIT_COUNT(cut); i++) {
 		const struct qd_conf_text text = with_parameters(cut[i]);
 		unit_case("%s", cut[i]);

@@ -13,8 +13,8 @@ static void check(struct qd_conf_tree *tree, yaml_document_t *document, const ya
 	const char *key = qd_conf_tree_scalar(yaml_document_get_node(document, pair->key));
 	const yaml_node_t *value = yaml_document_get_node(document, pair->value);
 	const yaml_node_t *next = yaml_document_get_node(document, pair[1].value);
-	if (key != NULL && is_plain(value) && value->data.scalar.length > 0 && is_plain(next) &&
-	    next->data.scalar.length == 0)
+	if (key != NULL && is_plain(value) && value->data.scalar.length > 0 &&
+	    next->start_mark.index == next->end_mark.index && next->start_mark.index > value->end_mark.index)
 		(void)qd_conf_tree_fault(tree, qd_conf_tree_mark(tree, value),
 					 "%.64s: expected \"key: value\" after the comma, found a key alone; "
 					 "in {...} a value with a comma needs quotes",
