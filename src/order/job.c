@@ -648,28 +648,59 @@ static json_t *running_of(const json_t *named)
 	return names;
 }
 
-/* Another instance that `is_so`, if `name` is the only one that runs; else NULL. */
-static const char *beside_last(const json_t *named, const char *name, bool (*is_so)(const json_t *))
+/* Of a farm: the only instance that runs, and another one. Both are NULL if there is no such pair. */
+struct last {
+	const json_t *runs, *other;
+};
+
+static struct last as_last(const json_t *groups, const json_t *instance, bool (*is_other)(const json_t *))
 {
-	const char *other = NULL;
-	for (size_t i = json_array_size(named); i-- > 0;) {
-		const json_t *g = json_array_get(named, i);
-		const bool is_it = strcmp(qd_text_at(g, "name"), name) == 0;
-		if (qd_shown_is_online(g) != is_it)
-			return NULL;
-		other = is_so(g) ? qd_text_at(g, "name") : other;
+	const json_t *other = NULL;
+	for (size_t i = json_array_size(groups); i-- > 0;) {
+		const json_t *g = json_array_get(groups, i);
+		if (strcmp(qd_shown_key(g), qd_shown_key(instance)) != 0)
+			continue;
+		if (qd_shown_is_online(g) != (g == instance))
+			return (struct last){0};
+		other = is_other(g) ? g : other;
 	}
-	return other;
+	return (struct last){other != NULL ? instance : NULL, other};
 }
 
-static void await_instance(struct qd_job *j, const char *changing)
+/* Among the instance that restarts next, and the groups that stop with it. */
+static struct last find_last(const struct qd_job *j, bool (*is_other)(const json_t *))
 {
-	j->delay_ms = QD_WATCH_AGAIN_MS;
-	if (++j->waits >= SURVEY_TRIES)
+	const json_t *groups = json_object_get(j->groups, "groups"),
+		     *base = qd_shown_find(groups, steered(j));
+	json_t *dependents = qd_shown_dependents(groups, base);
+	struct last last = as_last(groups, base, is_other);
+	for (size_t i = 0; last.runs == NULL && i < json_array_size(dependents); i++)
+		last = as_last(groups, json_array_get(dependents, i), is_other);
+	json_decref(dependents);
+	return last;
+}
+
+/* True: the order waits or has failed. What has failed one instance may keep the last from starting again. */
+static bool spares_last(struct qd_job *j)
+{
+	const struct last failed = find_last(j, qd_shown_has_failed);
+	const struct last changing = find_last(j, qd_shown_is_changing);
+	if (failed.runs != NULL)
+		fail(j, QD_RESULT_FAILED,
+		     "only %s runs, and %s has failed: first fix the cause and run \"quorumctl group reset "
+		     "%s\", or name the instance to restart it anyway",
+		     qd_text_at(failed.runs, "name"), qd_text_at(failed.other, "name"),
+		     qd_shown_key(failed.other));
+	else if (changing.runs == NULL)
+		return false;
+	else if (++j->waits < SURVEY_TRIES)
+		j->delay_ms = QD_WATCH_AGAIN_MS;
+	else
 		fail(j, QD_RESULT_BUSY,
 		     "only %s runs, and %s is still starting or stopping: try again later, or name the "
 		     "instance to restart it anyway",
-		     steered(j), changing);
+		     qd_text_at(changing.runs, "name"), qd_text_at(changing.other, "name"));
+	return true;
 }
 
 static void restart(struct qd_job *j, const json_t *named)
@@ -677,22 +708,13 @@ static void restart(struct qd_job *j, const json_t *named)
 	if (j->instances == NULL)
 		j->instances = running_of(named);
 	const char *farm = qd_shown_farm(json_array_get(named, 0));
-	/* The same cause may keep the last one from starting again. */
-	const char *failed = beside_last(named, steered(j), qd_shown_has_failed);
-	const char *changing = beside_last(named, steered(j), qd_shown_is_changing);
+	const bool is_whole_farm = farm != NULL && strcmp(farm, j->name) == 0;
 	if (json_array_size(j->instances) == 0)
 		fail(j, QD_RESULT_FAILED, "out of memory");
-	else if (farm != NULL && strcmp(farm, j->name) == 0 && !has(j, "wait"))
+	else if (is_whole_farm && !has(j, "wait"))
 		fail(j, QD_RESULT_USAGE,
 		     "with --no-wait the whole farm would be down at once: name one instance");
-	else if (QD_RULE(FARM_LAST_SPARED) && failed != NULL)
-		fail(j, QD_RESULT_FAILED,
-		     "only %s runs, and %s has failed: first fix the cause and run \"quorumctl group reset "
-		     "%s\", or name the instance to restart it anyway",
-		     steered(j), failed, j->name);
-	else if (QD_RULE(FARM_LAST_SPARED) && changing != NULL)
-		await_instance(j, changing);
-	else
+	else if (!(QD_RULE(FARM_LAST_SPARED) && is_whole_farm && spares_last(j)))
 		post_group(j, "restart", steered(j), resource_of(j));
 }
 

@@ -141,6 +141,33 @@ static void a_restart_waits_for_a_second_instance(void)
 	qd_job_free(&j);
 }
 
+static void a_restart_spares_a_dependent(void)
+{
+	static const struct {
+		const char *name, *others; /* the state of the dependent's other instances */
+		enum qd_job_stage stage;
+	} cases[] = {{"web", "online", QD_JOB_STEER},
+		     {"web", "online pending", QD_JOB_SURVEY},
+		     {"web", "failed", QD_JOB_ENDED},
+		     {"web@alpha", "failed", QD_JOB_STEER}};
+	for (size_t i = 0; i < UNIT_COUNT(cases); i++) {
+		struct qd_job j;
+		json_t *document = groups_of(&(struct cluster){0});
+		unit_case("%s, %s", cases[i].name, cases[i].others);
+		for (size_t n = 0; n < NODES; n++) {
+			json_t *user = json_pack("{s:s+,s:s,s:s,s:[s+]}", "name", "shop@", NAMES[n], "farm",
+						 "shop", "state", n == 0 ? "online" : cases[i].others,
+						 "after", "web@", NAMES[n]);
+			UNIT_EQUAL(json_array_append_new(json_object_get(document, "groups"), user), 0);
+		}
+		qd_job_begin(&j, QD_VERB_GROUP_RESTART, cases[i].name, json_pack("{s:b}", "wait", true));
+		qd_job_take(&j, document, j.now);
+		UNIT_EQUAL(j.stage, cases[i].stage);
+		json_decref(document);
+		qd_job_free(&j);
+	}
+}
+
 static void a_maintenance_waits(void)
 {
 	struct qd_job j;
@@ -192,6 +219,7 @@ static const struct unit_test TESTS[] = {
 	{"if that stays unknown, the order fails and changes nothing", the_wait_ends},
 	{"a farm's restart spares its last instance, unless that is named", a_restart_spares_the_last},
 	{"... and waits while the others start or stop", a_restart_waits_for_a_second_instance},
+	{"both hold for a farm that runs after it", a_restart_spares_a_dependent},
 	{"a member that has not told its version is not taken for an earlier release",
 	 only_an_earlier_release_prevents_steps},
 };
