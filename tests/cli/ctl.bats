@@ -98,7 +98,7 @@ END
   expected=$output
   run -0 quorumctl times --renew=2s
   [ "$output" = "$expected" ]
-  run -0 quorumctl times --renew=1s --renew 2s
+  run -0 --separate-stderr quorumctl times --renew=1s --renew 2s
   [ "$output" = "$expected" ]
   socket=$BATS_TEST_TMPDIR/a=b
   for words in "--socket=$socket web" "web --socket=$socket" "web --json --socket $socket"; do
