@@ -82,7 +82,7 @@ seconds_between() { awk -v from="$1" -v to="$2" 'BEGIN { printf "%.1f", to - fro
 is_in_time() { awk -v s="$1" -v most=$TAKEOVER_S 'BEGIN { exit !(s > 0 && s <= most) }'; }
 has_unwritten_data() {
   [ "$(guest_exec node3 "stat -c %s /srv/share/data")" -lt \
-    "$(guest_exec node1 "awk '/^pos:/ { print \$2 }' /proc/\$(pgrep -x writer)/fdinfo/8")" ]
+    "$(guest_exec node1 "awk '/^pos:/ { print \$2 }' /proc/\$(pgrep -ox writer)/fdinfo/8")" ]
 }
 
 boot
