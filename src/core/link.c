@@ -329,6 +329,10 @@ static void send_back(const struct incoming *in)
 	struct qd_link *link = in->link;
 	note_proof(link, in->now);
 	link->answers = in->msg->exchange.number;
+	if (link->exchanges == 0) {
+		link->first.number = link->number;
+		link->first.until = qd_mono_add(in->now, config_of(in->l, in->msg->from, in->k)->delay);
+	}
 	struct qd_msg *back = append(in->l, in->msg->from, in->k, QD_MSG_BACK, in->sends);
 	back->exchange.number = link->up ? 0 : 1;
 	back->exchange.echo = link->answers;
@@ -360,16 +364,25 @@ static void complete_back(const struct incoming *in)
 	append(in->l, id, in->k, QD_MSG_BACK_OK, in->sends)->exchange.echo = link->answers;
 }
 
+/* Lower id: BACK_OK of a link's first exchange with a session, although the next may be due or have begun. */
+static bool completes_first(const struct incoming *in)
+{
+	const struct qd_link *link = in->link;
+	return !link->up && echoes(link->first.number, in->msg->exchange.echo) &&
+	       qd_mono_before(in->now, link->first.until) && QD_RULE(FIRST_EXCHANGE_LATE);
+}
+
 /* Lower id: the fourth. */
 static void complete_back_ok(const struct incoming *in)
 {
 	struct qd_link *link = in->link;
-	if (link->answers == 0 || link->complete || !echoes(link->number, in->msg->exchange.echo) ||
-	    qd_mono_reached(in->now, link->next))
+	const bool is_present =
+		link->answers != 0 && !link->complete && echoes(link->number, in->msg->exchange.echo);
+	if (!(is_present && qd_mono_before(in->now, link->next)) && !completes_first(in))
 		return;
 	link->exchanges++;
 	link->history <<= 1;
-	link->complete = true;
+	link->complete = is_present;
 	link->missed = 0;
 	in->peer->features = (uint32_t)(in->msg->exchange.number & QD_FEATURES);
 	set_up(in->l, in->msg->from, in->k, true);

@@ -59,6 +59,10 @@ struct qd_links_config {
  * nothing. The lower id begins its present exchange anew, with the same deadline, and only once for each incarnation: a
  * replay neither keeps a dead node heard nor spoils exchange after exchange. Releases before 0.4.0 drop a call.
  *
+ * First. A link's first exchange with a session may have little time left: after a call or a start, or if its HELLO has
+ * waited for the process. Its BACK_OK counts for a delay after the BACK, which is never beyond the next exchange. Otherwise
+ * the next BACK would take down the link that the higher id has just taken up.
+ *
  * Late. A node that comes to a deadline more than half a delay after it (it hung, the machine was paused) counts one
  * missed exchange for all that time and lets a whole one run before the next: the delay was its own.
  */
@@ -76,6 +80,11 @@ struct qd_link {
 	/* Lower id: the next exchange. Higher id: one is missed, QD_NEVER while down; before any session, its call. */
 	struct qd_mono next;
 	struct qd_mono heard_at; /* last proof that the other end is alive */
+	/* Lower id: the last exchange that was answered while none with peer.session was complete. */
+	struct {
+		uint64_t number;
+		struct qd_mono until; /* its BACK_OK counts */
+	} first;
 	/* Higher id: an unproved session that has sent HELLO. It is kept apart, so that replays do not disturb the
 	 * proved session. There is one per link, so replays cannot fill a table. */
 	struct {
@@ -87,9 +96,9 @@ struct qd_link {
 		uint64_t asked;
 		struct qd_mono sent;
 	} fresh;
-	/* statistics */
 	uint64_t exchanges; /* complete, since peer.session was proved */
-	uint64_t lost;	    /* missed, since then */
+	/* statistics */
+	uint64_t lost; /* missed, since then */
 	/* Of the last exchange: the lower id's HELLO to HELLO_OK, the higher's HELLO_OK to BACK. */
 	uint64_t rtt_ns;
 	uint64_t rtt_worst_ns;

@@ -362,6 +362,7 @@
 	X(RESTART_GRACE, "G.18", "a view drops a node the moment that a member restarts")                    \
 	X(RESTART_GRACE_EACH, "G.18", "the grace for one restart runs out during the next")                  \
 	X(RESTART_CALLS, "G.18", "a restarted node is heard only with the next heartbeat")                   \
+	X(FIRST_EXCHANGE_LATE, "M.2", "a late answer drops a link that has just come up")                    \
 	X(RESTART_ADOPTED, "G.18", "a second restart in place stops what the first one has not adopted yet") \
 	X(RESTART_CHANGED, "G.18", "a restart in place cuts the change of a group short")                    \
 	X(RESTART_IN_TURN, "G.18", "restarts overlap, so that no view forms within the old leases")          \

@@ -77,6 +77,72 @@ static void a_call_is_followed_at_once(void)
 	}
 }
 
+/* Busy machines: the four messages take most of a delay. */
+static struct qd_span slow_latency(struct net *n, const struct net_packet *p)
+{
+	(void)p;
+	return qd_span_div(n->delay, 5);
+}
+
+enum return_kind { LOWER_STARTS, HIGHER_CALLS, HIGHER_STARTS_SLOWLY, RETURN_KINDS };
+
+static void come_back(enum return_kind kind, uint32_t phase_ms)
+{
+	if (kind == HIGHER_CALLS) {
+		(void)restart_and_call(30);
+	} else if (kind == LOWER_STARTS) { /* each life draws another length for its first exchange */
+		net.node[0].life += phase_ms % (NET_LIVES_MAX - 2);
+		net_start(&net, 1, 2);
+	} else { /* HELLOs wait in its socket */
+		net_start(&net, 2, 2);
+		net.node[1].asleep = true;
+		net_run_ms(&net, 3 * NET_DELAY_MS / 2);
+		net.node[1].asleep = false;
+		if (phase_ms % 2 == 0)
+			qd_links_call(&net.node[1].links, 3, net.now);
+	}
+}
+
+static void a_link_that_comes_up_stays_up(void)
+{
+	for (uint32_t n = 0; n < RETURN_KINDS * 2 * NET_DELAY_MS; n++) {
+		const uint32_t kind = n % RETURN_KINDS, links = 1 + n / RETURN_KINDS % 2;
+		const uint32_t phase_ms = n / RETURN_KINDS / 2;
+		unit_case("kind %" PRIu32 ", %" PRIu32 " links, phase %" PRIu32 " ms", kind, links, phase_ms);
+		net_begin(&net, 2, links, 1);
+		net_run_ms(&net, 500 + phase_ms);
+		net.fate = slow_latency;
+		come_back((enum return_kind)kind, phase_ms);
+		const struct qd_peer *lower = &net.node[1].links.peers[0];
+		uint32_t were_up = 0, fell = 0;
+		for (uint32_t ms = 0; ms < 4 * NET_DELAY_MS; ms++) {
+			net_run_ms(&net, 1);
+			const uint32_t up =
+				lower->session == net_session(1, net.node[0].life) ? lower->up : 0;
+			fell |= were_up & ~up;
+			were_up |= up;
+		}
+		UNIT_EQUAL(fell, 0);
+		UNIT_EQUAL(were_up, (1u << links) - 1);
+		hear_one_another(1, 2);
+	}
+}
+
+static struct qd_span held_back(struct net *n, const struct net_packet *p)
+{
+	return p->kind == QD_MSG_BACK_OK ? n->delay : net_latency(n, p);
+}
+
+static void a_first_exchange_has_one_delay(void)
+{
+	net_begin(&net, 2, 1, 1);
+	net.fate = held_back;
+	net_run_ms(&net, 3L * NET_DELAY_MS);
+	UNIT_EQUAL(net.node[0].links.peers[1].session, net_session(2, 1));
+	UNIT_EQUAL(net_link(&net, 1, 2, 0)->exchanges, 0);
+	UNIT_OK(!net_hears(&net, 1, 2));
+}
+
 static void a_call_proves_nothing(void)
 {
 	net_begin(&net, 2, 1, 1);
@@ -438,6 +504,8 @@ static const struct unit_test TESTS[] = {
 	{"a node that restarts is heard again within a delay", one_restarts},
 	{"two nodes that restart at once hear each other", both_restart},
 	{"a higher id that calls is heard at once", a_call_is_followed_at_once},
+	{"a link that comes up between busy nodes stays up", a_link_that_comes_up_stays_up},
+	{"... but its first BACK_OK counts for no more than a delay", a_first_exchange_has_one_delay},
 	{"a call is followed once, and keeps no dead node heard", a_call_proves_nothing},
 	{"an incarnation may go back: the session decides", wiped_store},
 	{"the links of a dead session are down at once", old_links_fall},
