@@ -236,6 +236,7 @@ int qd_shell_run(struct qd_shell *s)
 		return 0;
 	if (qd_shell_open_store(s) != 0 || (s->net != NULL && qd_shell_begin(s) != 0))
 		return -QD_ERR_NOMEM;
+	qd_shell_flush_files(s, &s->conf);
 	qd_shell_notify_role(s);
 	for (;;) {
 		serve(s);

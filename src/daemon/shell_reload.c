@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Applies changed settings to the running daemon. */
 #include "daemon/shell_state.h"
+#include "store/node_files.h"
 
 #include <string.h>
 #include <systemd/sd-daemon.h>
@@ -31,6 +32,14 @@ void qd_shell_apply_times(struct qd_shell *s)
 	qd_shell_watchdog_times(s);
 }
 
+void qd_shell_flush_files(const struct qd_shell *s, const struct qd_conf *conf)
+{
+	const int problem = qd_node_files_flush(s->conf_file, conf);
+	if (problem != 0)
+		qd_shell_log(QD_LEVEL_WARNING, QD_NODE_FILES_NOT_FLUSHED, s->conf_file,
+			     strerrordesc_np(problem));
+}
+
 static void apply_reload(struct qd_shell *s, struct qd_validation *r)
 {
 	if (s->net != NULL)
@@ -51,6 +60,7 @@ static void apply_reload(struct qd_shell *s, struct qd_validation *r)
 		if (drift != QD_DRIFT_NONE)
 			qd_shell_log(drift == QD_DRIFT_EDITED ? QD_LEVEL_WARNING : QD_LEVEL_NOTICE,
 				     "reload: %s", text);
+		qd_shell_flush_files(s, &r->conf);
 		qd_conf_apply_live(&s->conf, &r->conf);
 		qd_shell_apply_times(s);
 	}

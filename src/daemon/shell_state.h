@@ -124,6 +124,7 @@ bool qd_shell_log_changes(const struct qd_shell *s, const char *source, const st
 /* After s->conf has changed: passes its times to the core, the runner and the watchdog. */
 void qd_shell_apply_times(struct qd_shell *s);
 void qd_shell_reload(struct qd_shell *s); /* applies a reload, if the validator has finished one */
+void qd_shell_flush_files(const struct qd_shell *s, const struct qd_conf *conf); /* see store/node_files.h */
 
 /* shell_cluster.c: only with networks between the nodes */
 int qd_shell_open_cluster(struct qd_shell *s);
