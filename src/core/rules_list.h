@@ -412,6 +412,8 @@
 	X(SUSPEND_BEFORE_STOP, "G.4", "a stop overtakes the suspension of what was being checked")           \
 	X(FARM_IN_TURN, "G.28", "all instances of a farm restart for a change at once")                      \
 	X(FARM_FAILED_FIRST, "G.28", "a change restarts an instance while another has failed")               \
+	X(FARM_CHECKS_IN_TURN, "G.28", "all instances of a farm get a new check at once")                    \
+	X(FARM_CHECKS_TRIED, "G.28", "a new check goes on before it could time out on the first instance")   \
 	X(FARM_PROVEN, "G.28", "a repeated change does not wait for the instances that have it")             \
 	X(FARM_FRAILEST_FIRST, "G.28", "a change begins beside the only sound instance of a dependent")      \
 	X(FARM_ABSENT_LAST, "G.28", "absent instances get a change that has worked nowhere")                 \

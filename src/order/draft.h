@@ -29,7 +29,7 @@ struct qd_draft {
 	struct qd_table *fresh_groups;
 	json_t *differences; /* {"key", "old", "new"} each */
 
-	json_t *awaited; /* {"name", "restarts"}: instances that must work before a rollout goes on */
+	json_t *awaited; /* {"name", "restarts", "trial_ms"}: instances that must work before a rollout goes on */
 	json_t *rolling; /* the farms that have more steps, as this one leaves them */
 
 	uint32_t node;			    /* that it is about */

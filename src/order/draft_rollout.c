@@ -123,6 +123,34 @@ static bool restarts(const struct qd_draft *d, const struct qd_table_group *inst
 		starts_resource(d, old, &fresh));
 }
 
+/* The longest check_timeout among the resources that get other checks from `like`, without a restart. 0: none does. */
+static int64_t trial_ms(const struct qd_draft *d, const struct qd_table_group *instance,
+			const struct qd_table_group *like)
+{
+	const struct qd_table_group *old = qd_table_find(d->groups, instance->id);
+	int64_t most = 0;
+	if (old == NULL || old->wanted == 0 || instance->wanted == 0 || restarts(d, instance, like))
+		return 0;
+	for (uint32_t i = 0; i < old->count; i++) {
+		const struct qd_table_resource *was = &qd_table_resources(d->groups)[old->first + i];
+		const struct qd_table_resource *is = &qd_table_resources(d->fresh_groups)[like->first + i];
+		const int64_t own = is->rule.check_timeout.ns / qd_span_ms(1).ns;
+		if (is->rule.off == 0 && is->rule.is_alive_interval.ns != 0 && own > most &&
+		    *qd_table_text(d->fresh_groups, is->tests) != '\0' &&
+		    !qd_table_same_checks(d->groups, was, d->fresh_groups, is))
+			most = own;
+	}
+	return most;
+}
+
+/* The fresh resources of `like` could take it down. */
+static bool endangers(const struct qd_draft *d, const struct qd_table_group *instance,
+		      const struct qd_table_group *like)
+{
+	return restarts(d, instance, like) ||
+	       (QD_RULE(FARM_CHECKS_IN_TURN) && trial_ms(d, instance, like) > 0);
+}
+
 static const json_t *shown_of(const struct qd_draft *d, const struct qd_table_group *instance)
 {
 	return qd_shown_find(d->shown, qd_table_text(d->fresh_groups, instance->name));
@@ -161,13 +189,16 @@ static int64_t frailty(const struct qd_draft *d, const json_t *shown)
 
 /* A farm's instances, as sets of nodes. */
 struct survey {
-	uint64_t running;  /* the change restarts them */
+	uint64_t running;  /* the change restarts them, or gives them other checks */
 	uint64_t down;	   /* it starts them: they have failed, or are new */
 	uint64_t absent;   /* it concerns them, but they cannot start now */
 	uint64_t done;	   /* they have it already, and should run */
 	uint64_t retrying; /* of `running`: they start or stop after a failure */
 	uint64_t frailest; /* one of `running` */
 	int64_t frailty;
+	uint64_t checked;  /* of `running`: they only get other checks */
+	uint64_t changing; /* of `running`: they start or stop */
+	int64_t trial_ms;  /* in which the other checks answer */
 };
 
 /* A whole text that has `previous_on` is a step already. */
@@ -185,7 +216,7 @@ static struct survey survey(const struct qd_draft *d, const struct qd_table_grou
 		const json_t *shown = shown_of(d, g);
 		const uint64_t node = qd_set_of(g->instance);
 		const bool is_new = qd_table_find(d->groups, g->id) == NULL;
-		if (!is_new && !restarts(d, g, as_written ? g : current))
+		if (!is_new && !endangers(d, g, as_written ? g : current))
 			s.done |= g->maintenance == 0 && (has_node(shown) || is_down(shown)) ? node : 0;
 		else if (is_new || is_down(shown))
 			s.down |= node;
@@ -196,6 +227,10 @@ static struct survey survey(const struct qd_draft *d, const struct qd_table_grou
 		if ((s.running & node) == 0)
 			continue;
 		const int64_t own = frailty(d, shown);
+		const int64_t trial = trial_ms(d, g, as_written ? g : current);
+		s.checked |= trial > 0 ? node : 0;
+		s.trial_ms = trial > s.trial_ms ? trial : s.trial_ms;
+		s.changing |= qd_shown_is_changing(shown) ? node : 0;
 		s.retrying |= is_retrying(shown) ? node : 0;
 		if (s.frailest == 0 || (QD_RULE(FARM_FRAILEST_FIRST) && own > s.frailty)) {
 			s.frailest = node;
@@ -205,25 +240,25 @@ static struct survey survey(const struct qd_draft *d, const struct qd_table_grou
 	return s;
 }
 
-/* The first instance of the next farm that has something to restart. `before` NULL: of the first. NULL: there is none. */
+/* The first instance of the next farm that the change endangers. `before` NULL: of the first. NULL: there is none. */
 static const struct qd_table_group *next_farm(const struct qd_draft *d, const struct qd_table_group *before)
 {
 	const struct qd_table *t = d->fresh_groups;
 	for (const struct qd_table_group *first = before != NULL ? end_of(t, before) : qd_table_groups(t);
 	     first < qd_table_groups(t) + t->group_count; first = end_of(t, first))
 		for (const struct qd_table_group *g = first; first->farm != 0 && g < end_of(t, first); g++)
-			if (restarts(d, g, g))
+			if (endangers(d, g, g))
 				return first;
 	return NULL;
 }
 
 /* ------------------------------------------------ steps */
 
-static bool await(struct qd_draft *d, const char *farm, uint64_t nodes, bool is_restarted)
+static bool await(struct qd_draft *d, const char *farm, uint64_t nodes, bool is_restarted, int64_t trial)
 {
 	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id)) {
-		json_t *entry = json_pack("{s:s++,s:b}", "name", farm, "@", d->fresh.nodes[id].name,
-					  "restarts", is_restarted);
+		json_t *entry = json_pack("{s:s++,s:b,s:I}", "name", farm, "@", d->fresh.nodes[id].name,
+					  "restarts", is_restarted, "trial_ms", (json_int_t)trial);
 		if (json_array_append_new(d->awaited, entry) != 0)
 			return qd_draft_refuse(d, QD_RESULT_FAILED, "out of memory");
 	}
@@ -298,18 +333,22 @@ static bool step(struct qd_draft *d, const struct qd_splice *in_force, const str
 {
 	const char *farm = qd_table_key(d->fresh_groups, first);
 	const struct survey s = survey(d, first);
-	if (QD_RULE(FARM_AS_WRITTEN) && is_as_written(d, farm) && qd_set_count(s.running) > 1)
+	if (QD_RULE(FARM_AS_WRITTEN) && is_as_written(d, farm) && qd_set_count(s.running & ~s.checked) > 1)
 		return qd_draft_refuse(d, QD_RESULT_FAILED,
 				       "groups.%s: %u instances would restart together; remove " ON
 				       " and " RESOURCES " from the text, and they restart in turn",
-				       farm, qd_set_count(s.running));
+				       farm, qd_set_count(s.running & ~s.checked));
 	if (is_as_written(d, farm))
-		return await(d, farm, s.down | s.running, true);
+		return await(d, farm, s.down | (s.running & ~s.checked), true, 0);
 	const uint64_t next = choose_instances(&s, t);
 	const bool is_last = (s.running | next | unproven(d, &s)) == 0;
 	const uint64_t later = QD_RULE(FARM_ABSENT_LAST) ? s.running | s.absent : s.running;
 	const uint64_t held = is_last ? 0 : later & ~next;
-	return await(d, farm, next, true) && await(d, farm, unproven(d, &s), false) && release_all(d, farm) &&
+	/* The first instance shows whether the checks can pass. One that has to start shows it by that. */
+	const bool is_trial = held != 0 && s.done == 0 && (next & s.changing) == 0;
+	return await(d, farm, next & ~s.checked, true, 0) &&
+	       await(d, farm, next & s.checked, false, is_trial ? s.trial_ms : 0) &&
+	       await(d, farm, unproven(d, &s), false, 0) && release_all(d, farm) &&
 	       (held == 0 || hold(d, in_force, farm, held));
 }
 

@@ -214,6 +214,7 @@ static void watch(struct qd_job *j, const char *name)
 		.in_place = restarts,
 		.is_restarted = json_is_false(json_object_get(json_array_get(j->instances, 0), "restarts")),
 		.on_probation = restarts,
+		.trial_ms = json_integer_value(json_object_get(json_array_get(j->instances, 0), "trial_ms")),
 		.passed = j->passed,
 		.precedes_step = json_array_size(j->rolling) > 0 && json_array_size(j->instances) == 1,
 		.to = json_string_value(json_object_get(j->body, "to")),
@@ -618,7 +619,7 @@ static void take_versions(struct qd_job *j, json_t *status)
 	}
 	if (j->rollout == QD_ROLLOUT_IMPOSSIBLE)
 		(void)json_array_append_new(j->lines,
-					    json_string("the instances of a farm restart together, because a "
+					    json_string("the instances of a farm change together, because a "
 							"member runs a release before 0.4.0")); /* seen */
 	start_over(j);
 }

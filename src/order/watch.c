@@ -219,6 +219,11 @@ static void report(struct qd_watch *w, const json_t *group)
 		check_move(w, group);
 }
 
+static int64_t probation_polls(const struct qd_watch *w)
+{
+	return PROBATION_POLLS + (QD_RULE(FARM_CHECKS_TRIED) ? w->trial_ms / QD_WATCH_AGAIN_MS : 0);
+}
+
 /* Whether an instance without its node is a trouble depends on the others: none is reported before all have settled.
  * `laggard` is a pending one of `passed`, or NULL. */
 static bool take_groups(struct qd_watch *w, const json_t *named, const json_t *laggard)
@@ -242,7 +247,7 @@ static bool take_groups(struct qd_watch *w, const json_t *named, const json_t *l
 	}
 	if (!settled && ++w->idle_polls < GROUP_IDLE_POLLS)
 		return false;
-	if (w->on_probation && w->probation_polls++ < PROBATION_POLLS)
+	if (w->on_probation && w->probation_polls++ < probation_polls(w))
 		return false;
 	for (size_t i = 0; i < json_array_size(named); i++)
 		report(w, json_array_get(named, i));

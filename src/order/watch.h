@@ -15,8 +15,9 @@ struct qd_watch {
 	const char *to;	   /* of a move; NULL: any other node */
 	json_t *before;	   /* qd_shown_named() before the order, or NULL; owned */
 	bool in_place; /* resources restart on their node: it waits until it has seen that, and they are back */
-	bool is_restarted;    /* by an earlier order, so there is no restart to see */
+	bool is_restarted;    /* by an earlier order, or it needs none: there is no restart to see */
 	bool on_probation;    /* and then a little longer; any failure of that one group ends it */
+	int64_t trial_ms;     /* so much longer still: it has new checks, which may take that long to fail */
 	const json_t *passed; /* groups that must work: it waits for them, and their failure ends it */
 	bool precedes_step;   /* of a rollout: so does a failure from before the order, if it lasts */
 

@@ -197,7 +197,8 @@ static void change_tests(struct qd_instance *instance, uint32_t i)
 	instance->due_operations |= instance->operations[i].kill != QD_KILL_NOTHING ? bit(i) : 0;
 }
 
-/* `group` is the same, but for its checks perhaps. A resource that has failed is tried again if it gets other ones. */
+/* `group` is the same, but for its checks perhaps. A resource that has failed is tried again if it gets other ones.
+ * A farm's instance runs them at once: the next instance gets them only if they pass. */
 static void take_new_checks(struct qd_instance *instance, const struct qd_table *table,
 			    const struct qd_table_group *group, struct qd_mono now)
 {
@@ -207,6 +208,8 @@ static void take_new_checks(struct qd_instance *instance, const struct qd_table 
 					 table, &fresh[i]))
 			continue;
 		change_tests(instance, i);
+		if (group->farm != 0 && fresh[i].rule.is_alive_interval.ns != 0)
+			instance->lifecycle.resources[i].check_at = now;
 		if (instance->lifecycle.resources[i].state == QD_RESOURCE_FAILED)
 			qd_instance_reset(instance, qd_instance_resource_id(instance, i), now);
 	}

@@ -348,3 +348,23 @@ SH
   [[ $output == *'only web@gamma runs, and web@alpha has failed'* ]]
   serves gamma
 }
+
+@test "farm: a new check is tried on one instance, and a wrong one goes no further" {
+  ctl 1 config show >"$T/before"
+  run -1 ctl 2 resource set web/server "check_file=$T/absent" --yes
+  [[ $output == *'web@alpha/server has failed'*'the change stops at web@alpha'* ]]
+  ctl 3 config show | grep 'previous_on: \[beta, gamma\]'
+  [ "$(grep -c '^web [bg]' "$T/stops")" = 0 ]
+  ctl 1 config rollback --yes
+  tgt_wait 30 all_online 1
+  ctl 3 config show | diff - "$T/before"
+
+  : >"$T/stops"
+  touch "$T/written"
+  run -0 ctl 2 resource set web/server "check_file=$T/written" check_file_age=1h check_timeout=2s --yes
+  [[ $output == *'web@alpha: online'*'web@beta: online'*'web@gamma: online'* ]]
+  ctl 3 config show >"$T/after"
+  grep -F "$T/written" "$T/after"
+  run -1 grep previous "$T/after"
+  [ ! -s "$T/stops" ]
+}

@@ -160,9 +160,15 @@ static void begins_with(const char *old, const char *fresh, json_t *shown, const
 	d->rolls = true;
 	if (!qd_draft_make(d, old, strlen(old)))
 		(void)snprintf(found, sizeof(found), "%s", d->why);
-	for (size_t i = 0; i < json_array_size(d->awaited); i++)
+	for (size_t i = 0; i < json_array_size(d->awaited); i++) {
+		const json_t *entry = json_array_get(d->awaited, i);
+		const int trial_ms = (int)json_integer_value(json_object_get(entry, "trial_ms"));
 		(void)snprintf(found + strlen(found), sizeof(found) - strlen(found), "%s%s", i > 0 ? " " : "",
-			       qd_text_at(json_array_get(d->awaited, i), "name"));
+			       qd_text_at(entry, "name"));
+		if (trial_ms != 0)
+			(void)snprintf(found + strlen(found), sizeof(found) - strlen(found), " for %d ms",
+				       trial_ms);
+	}
 	UNIT_TEXT(found, expected);
 	json_decref(d->body);
 	json_decref(shown);
@@ -247,6 +253,32 @@ static void a_start_has_steps_if_something_runs(void)
 	begins_with(CHAIN("offline", "online"), CHAIN("online", "online"), two_farms("online"), "");
 }
 
+#define CHECKED(port, keys) ON_TWO("script: /0, check_tcp: '127.0.0.1:" port "'" keys)
+
+static void a_new_check_is_tried_on_one(void)
+{
+	static const struct {
+		const char *what, *old, *fresh, *state_of_b, *expected;
+	} cases[] = {
+		{"new", ON_TWO("script: /0"), CHECKED("1", ""), "online", "x@a for 30000 ms"},
+		{"changed", CHECKED("1", ""), CHECKED("2", ", check_timeout: 9s"), "online",
+		 "x@a for 9000 ms"},
+		{"a start waits for it", CHECKED("1", ""), CHECKED("2", ""), "online pending", "x@b"},
+		{"a restart proves it", CHECKED("1", ""), CHECKED("2", ", parameters: {A: b}"), "online",
+		 "x@a"},
+		{"removed", CHECKED("1", ""), ON_TWO("script: /0"), "online", ""},
+		{"the same", CHECKED("1", ""), CHECKED("1", ", check_timeout: 9s"), "online", ""},
+		{"never run", CHECKED("1", ""), CHECKED("2", ", is_alive_interval: 0s"), "online", ""},
+	};
+	for (size_t i = 0; i < UNIT_COUNT(cases); i++) {
+		unit_case("%s", cases[i].what);
+		begins_with(cases[i].old, cases[i].fresh,
+			    json_pack("[o,o]", instance("x@a", "online", NULL),
+				      instance("x@b", cases[i].state_of_b, NULL)),
+			    cases[i].expected);
+	}
+}
+
 #define STEP(held)                                                                                           \
 	HEAD "groups:\n" FARM("x", "owners: [a, b, c], script: /1, previous_on: " held                       \
 				   ", previous_resources: {x: {script: /0}}")
@@ -282,6 +314,7 @@ static const struct unit_test TESTS[] = {
 	{"a change begins where a farm that runs after it has failed", a_failed_dependent_goes_first},
 	{"absent instances get a change when it has worked on the only one that runs",
 	 an_absent_instance_goes_last},
+	{"a new check is tried on one instance first", a_new_check_is_tried_on_one},
 	{"the farms of one change begin on the same node", farms_share_a_node},
 	{"a new instance gets a change before a running one", a_new_instance_goes_first},
 	{"so does one that still tries to start", a_retrying_instance_goes_first},

@@ -143,7 +143,33 @@ static void a_failure_stops_a_change(void)
 	}
 }
 
+static void a_check_may_time_out(void)
+{
+	enum { TIMEOUT_S = 30 };
+	for (int failures = 0; failures <= 1; failures++) {
+		json_t *first = json_pack("[o]", instance("web@a", "online", 1, 0));
+		json_t *later = json_pack("[o]", instance("web@a", "online", 1, failures));
+		struct qd_watch w = {.verb = QD_VERB_RESOURCE_SET,
+				     .name = "web@a",
+				     .before = json_incref(first),
+				     .in_place = true,
+				     .is_restarted = true,
+				     .on_probation = true,
+				     .trial_ms = (int64_t)TIMEOUT_S * 1000};
+		bool ended = false;
+		unit_case("%d failures", failures);
+		for (uint32_t i = 0; i < MINUTE_POLLS && !ended; i++)
+			ended = qd_watch_take(&w, i < (TIMEOUT_S + 1) * SECOND_POLLS ? first : later);
+		UNIT_OK(ended);
+		UNIT_EQUAL(w.result, failures == 0 ? QD_RESULT_DONE : QD_RESULT_FAILED);
+		qd_watch_free(&w);
+		json_decref(first);
+		json_decref(later);
+	}
+}
+
 static const struct unit_test TESTS[] = {
+	{"the trial of a new check outlasts its timeout", a_check_may_time_out},
 	{"a failure stops the change of a farm, even if a restart has mended it", a_failure_stops_a_change},
 	{"a move that ends elsewhere without a failure points to other orders", a_move_is_overtaken},
 	{"a drain waits for a long start, and a minute for a group in which nothing starts", a_drain_ends},

@@ -189,7 +189,7 @@ class Installed(group_cases.Groups):
         does(node, 'resource', 'stop', 'pool/two')
         for order in (('set', 'pool/one', 'command=/bin/sleep 998%d' % node.number, '--yes'), ('start', 'pool/two')):
             said = does(node, 'resource', *order)
-            need(('restart together' not in said) == in_steps, 'resource %s: %s' % (order[0], said))
+            need(('change together' not in said) == in_steps, 'resource %s: %s' % (order[0], said))
         need('previous_on' not in does(node, 'config', 'show'), 'the farm is half changed')
         self.whole()
 
