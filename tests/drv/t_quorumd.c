@@ -82,14 +82,20 @@ static bool sees_node_1(struct daemon_node *d)
 	return d->last.arbiter.owner_node == 1;
 }
 
+/* The loop, the one that reads configurations, and the one that stores the incarnation. The flush after a start ends. */
+static bool has_three_threads(struct daemon_node *d)
+{
+	return daemon_proc(d, "Threads") == 3;
+}
+
 static void one_owns_and_costs_little(void)
 {
 	if (!begin())
 		return;
 	CHECK(daemon_until(&b, sees_node_1, RIG_LIMIT_MS));
 	CHECK(daemon_until(&a, daemon_status, RIG_LIMIT_MS) && a.last.mine && !b.last.mine);
-	/* The loop, the one that reads configurations, and the one that stores the incarnation. */
-	CHECK(daemon_proc(&a, "Threads") == 3 && daemon_proc(&b, "Threads") == 3);
+	CHECK(daemon_until(&a, has_three_threads, RIG_LIMIT_MS));
+	CHECK(daemon_until(&b, has_three_threads, RIG_LIMIT_MS));
 	CHECK(daemon_proc(&a, "VmRSS") <= RSS_MAX_KIB && daemon_proc(&b, "VmRSS") <= RSS_MAX_KIB);
 	printf("  resident: owner %ld KiB, standby %ld KiB\n", daemon_proc(&a, "VmRSS"),
 	       daemon_proc(&b, "VmRSS"));
