@@ -92,7 +92,7 @@ cib() {
   import 1 "$(with_ping '10.0.0.7 10.0.0.8 10.0.0.9' 2)" 'db gets only the first 2 of host_list'
   has 'check_ping: ["10.0.0.7", "10.0.0.8"]'
   import 1 "$(with_ping '10.0.0.7 10.0.0.8' 2)"
-  [ "$(wc -l <findings)" = 1 ]
+  [ "$(grep -vc 'forbids no start' findings)" = 1 ]
   import 1 "$(with_ping '10.0.0.7 10.0.0.8 10.0.0.9' 2 | sed 's/-INFINITY" boolean-op="or/100/; s/not_defined/defined/; s/"lt"/"gte"/')"
   has 'check_ping: ["10.0.0.7", "10.0.0.8"]'
   ping=$(with_ping 10.0.0.7 1)
@@ -158,8 +158,8 @@ cib() {
 }
 
 @test "a ping with its rule becomes a check" {
-  import 1 "$(with_ping 10.0.0.254 1)"
-  [ "$(wc -l <findings)" = 1 ]
+  import 1 "$(with_ping 10.0.0.254 1)" 'it becomes a check, which forbids no start'
+  [ "$(wc -l <findings)" = 2 ]
   has 'check_ping'
   has '10.0.0.254'
   run -1 has 'pings:'
