@@ -590,10 +590,7 @@ static void take_config(struct qd_job *j, json_t *document)
 		return;
 	const char *stopping = leftover(j, "offline pending");
 	if (stopping != NULL) {
-		fail(j, QD_RESULT_BUSY,
-		     "%s is still stopping on %s, and cannot be put into maintenance: try again when it has "
-		     "stopped",
-		     stopping, node_of(j));
+		fail(j, QD_RESULT_BUSY, QD_STILL_STOPPING_FORMAT, stopping, node_of(j));
 		return;
 	}
 	if (j->verb == QD_VERB_GROUP_START && j->resets == NULL)

@@ -12,6 +12,8 @@
 	"%s is a farm: it runs on each of its possible owners, and cannot be moved. To take a node "         \
 	"out: "                                                                                              \
 	"\"quorumctl node pause NODE --drain\""
+#define QD_STILL_STOPPING_FORMAT                                                                             \
+	"%s is still stopping on %s, and cannot be put into maintenance: try again when it has stopped"
 #define QD_UNREPORTED_FORMAT "not every node has reported its groups yet: see \"quorumctl why %s\""
 
 /* The one of that name in a list of things that have names, borrowed; NULL. */

@@ -99,6 +99,38 @@ maintained() {
   run -64 ctl 3 maintenance off --all --is-off
 }
 
+# Stops fail, and are repeated, until $T/busy is removed.
+hold_stops() {
+  # shellcheck disable=SC2016 # the agent's own variables
+  sed -i 's|^stop)|& [ ! -e "$d/busy" ] \|\| exit 1;|' "$T/agent"
+  touch "$T/busy"
+}
+
+@test "a cluster stop that a start overtakes says so of every group" {
+  hold_stops
+  ctl 3 cluster stop --yes >"$T/stop" 2>&1 3>&- &
+  stop=$!
+  tgt_wait 30 grep -q 'web: offline pending' "$T/stop"
+  ctl 1 cluster start 3>&- &
+  start=$!
+  wait "$stop" || ended=$?
+  rm "$T/busy"
+  wait "$start"
+  [ "$ended" = 1 ]
+  [ "$(grep -c 'cluster stop: another order came in between' "$T/stop")" = 5 ]
+}
+
+@test "maintenance on --all changes nothing while a group stops, also on a node that runs no other" {
+  ctl 3 group move mail --to gamma
+  hold_stops
+  ctl 3 group move mail --to alpha --no-wait
+  tgt_wait 30 is 3 mail 'offline pending'
+  run -1 ctl 3 maintenance on --all
+  [[ $output == *'mail is still stopping on gamma'* ]]
+  [ "$(maintained)" = '' ]
+  rm "$T/busy"
+}
+
 # beta_reports_after COUNT: $T/proxy is gamma's API, but so many lists lack what beta runs
 beta_reports_after() {
   python3 tests/cli/new_leader.py "$T/proxy" "$T/n3/run/api.sock" alpha "$1" >"$T/proxy.log" 3>&- &

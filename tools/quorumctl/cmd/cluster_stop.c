@@ -52,13 +52,19 @@ static bool is_any_stopped_with_cluster(const json_t *groups)
 static int wait_for(const struct qd_groups_ask *a, enum qd_verb verb, const json_t *groups)
 {
 	int worst = 0;
+	bool is_applied = false; /* once this node has shown the order, the opposite is from another one */
 	for (size_t i = 0; i < json_array_size(groups) && worst != QD_CTL_UNREACHABLE; i++) {
 		const json_t *g = json_array_get(groups, i);
 		if (verb == QD_VERB_GROUP_START && !qd_prop_true(g, "stopped_with_cluster"))
 			continue;
 		const char *name = qd_prop_text(g, "name");
-		struct qd_watch w = {.verb = verb, .name = name, .before = qd_shown_named(groups, name)};
+		struct qd_watch w = {.verb = verb,
+				     .name = name,
+				     .before = qd_shown_named(groups, name),
+				     .agreed = is_applied};
 		const int status = qd_groups_wait(a, &w, NULL);
+		is_applied = is_applied ||
+			     qd_prop_is(g, "wanted", verb == QD_VERB_GROUP_STOP ? "online" : "offline");
 		worst = status != 0 ? status : worst;
 	}
 	return worst;

@@ -7,6 +7,7 @@
 #include "tools/quorumctl/order.h"
 
 #include <poll.h>
+#include <string.h>
 
 enum { REPORT_TRIES = 150, LEADERLESS_TRIES = 5 }; /* half a minute, and a second */
 
@@ -95,6 +96,20 @@ static int await_reports(const struct qd_groups_ask *a, json_t **all)
 	}
 }
 
+/* It belongs to no node, and would start elsewhere outside of the maintenance. The exit status, after a message. */
+static int need_none_stopping(const json_t *groups)
+{
+	for (size_t i = 0; i < json_array_size(groups); i++) {
+		const json_t *g = json_array_get(groups, i);
+		const char *node = qd_text_at(g, "stops_on");
+		if (node[0] == '\0' || strcmp(qd_text_at(g, "state"), "offline pending") != 0)
+			continue;
+		qd_ctl_complain("%s: " QD_STILL_STOPPING_FORMAT, edit.command, qd_text_at(g, "name"), node);
+		return qd_result_codes(QD_RESULT_BUSY)->exit_status;
+	}
+	return 0;
+}
+
 /* With --all or --group. `all` is /v1/groups, and may be replaced. */
 static int order_groups(const struct qd_groups_ask *a, enum qd_verb verb, json_t **all, const struct scope *s)
 {
@@ -102,8 +117,10 @@ static int order_groups(const struct qd_groups_ask *a, enum qd_verb verb, json_t
 	if (status != 0)
 		return status;
 	const json_t *groups = json_object_get(*all, "groups");
-	if (s->all)
-		return order_their_nodes(verb, groups, s);
+	if (s->all) {
+		status = verb == QD_VERB_MAINTENANCE_ON ? need_none_stopping(groups) : 0;
+		return status != 0 ? status : order_their_nodes(verb, groups, s);
+	}
 	json_t *named = NULL;
 	status = qd_groups_need_named(a, groups, s->group, &named);
 	if (status == 0)
