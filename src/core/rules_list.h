@@ -414,6 +414,9 @@
 	X(FARM_FAILED_FIRST, "G.28", "a change restarts an instance while another has failed")               \
 	X(FARM_CHECKS_IN_TURN, "G.28", "all instances of a farm get a new check at once")                    \
 	X(FARM_CHECKS_TRIED, "G.28", "a new check goes on before it could time out on the first instance")   \
+	X(FARM_CHECKS_AT_ONCE, "G.28", "an instance runs a new check only when that is due")                 \
+	X(FARM_CHECKS_PROMPT, "G.28", "a change goes on although a check of its first instance is slow")     \
+	X(FARM_RESTART_TRIED, "G.28", "a change goes on before its first instance has been checked")         \
 	X(FARM_PROVEN, "G.28", "a repeated change does not wait for the instances that have it")             \
 	X(FARM_FRAILEST_FIRST, "G.28", "a change begins beside the only sound instance of a dependent")      \
 	X(FARM_ABSENT_LAST, "G.28", "absent instances get a change that has worked nowhere")                 \

@@ -181,7 +181,7 @@ struct qd_resource {
 	bool may_be_stray;	  /* from a recheck until it is down: no service starts */
 	bool is_tried;		  /* it was online here, or a start of it has timed out */
 	bool is_ailing;		  /* ONLINE in maintenance, and its last thorough check has failed */
-	bool recalled;		  /* its check yielded to a suspension or maintenance, and is ignored */
+	bool recalled;		  /* its check is ignored, as after a suspension or maintenance */
 	enum qd_resource_do busy; /* under way; QD_DO_NONE */
 	bool ended;		  /* that operation was killed */
 	bool broken;		  /* it has failed: cleaned up first, then started again */
@@ -380,6 +380,8 @@ void qd_lifecycle_reset(struct qd_lifecycle *l, uint32_t resource, struct qd_mon
 /* For a FAILED group: the probe found so many possible obstacles to a start. QD_PROBE_REFUSES: a certain one, or the
  * failed check still fails. With fewer than before, the cause is gone and the group becomes OFFLINE. */
 void qd_lifecycle_probed(struct qd_lifecycle *l, uint32_t objections, struct qd_mono now);
+/* These resources have other checks. The next poll runs them; one of the old kind that is under way is cancelled. */
+void qd_lifecycle_check_anew(struct qd_lifecycle *l, uint64_t resources, struct qd_mono now);
 /* Schedules a check of at most `most` of these resources for the next poll. Returns how many. */
 uint32_t qd_lifecycle_check_now(struct qd_lifecycle *l, uint64_t resources, uint32_t most,
 				struct qd_mono now);

@@ -15,6 +15,8 @@
 #define ON "previous_on"
 #define RESOURCES "previous_resources"
 
+enum { INTERVAL_MAX_MS = 60000 }; /* a rollout does not wait for a check that is rarer */
+
 /* ------------------------------------------------ the text */
 
 static json_t *held_nodes(const struct qd_splice *text, const char *farm)
@@ -123,24 +125,49 @@ static bool restarts(const struct qd_draft *d, const struct qd_table_group *inst
 		starts_resource(d, old, &fresh));
 }
 
-/* The longest check_timeout among the resources that get other checks from `like`, without a restart. 0: none does. */
-static int64_t trial_ms(const struct qd_draft *d, const struct qd_table_group *instance,
-			const struct qd_table_group *like)
+static int64_t longer(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+static int64_t ms_of(struct qd_span span)
+{
+	return span.ns / qd_span_ms(1).ns;
+}
+
+/* The longest check_timeout among the resources that go on with other checks from `like`. 0: none does. */
+static int64_t other_checks_ms(const struct qd_draft *d, const struct qd_table_group *instance,
+			       const struct qd_table_group *like)
 {
 	const struct qd_table_group *old = qd_table_find(d->groups, instance->id);
 	int64_t most = 0;
-	if (old == NULL || old->wanted == 0 || instance->wanted == 0 || restarts(d, instance, like))
+	if (old == NULL || old->wanted == 0 || instance->wanted == 0)
 		return 0;
-	for (uint32_t i = 0; i < old->count; i++) {
-		const struct qd_table_resource *was = &qd_table_resources(d->groups)[old->first + i];
+	for (uint32_t i = 0; i < like->count; i++) {
 		const struct qd_table_resource *is = &qd_table_resources(d->fresh_groups)[like->first + i];
-		const int64_t own = is->rule.check_timeout.ns / qd_span_ms(1).ns;
-		if (is->rule.off == 0 && is->rule.is_alive_interval.ns != 0 && own > most &&
+		const uint32_t was = qd_table_find_same(d->groups, old, d->fresh_groups, is);
+		if (was != QD_RESOURCES_MAX && is->rule.off == 0 && is->rule.is_alive_interval.ns != 0 &&
 		    *qd_table_text(d->fresh_groups, is->tests) != '\0' &&
-		    !qd_table_same_checks(d->groups, was, d->fresh_groups, is))
-			most = own;
+		    !qd_table_same_checks(d->groups, &qd_table_resources(d->groups)[old->first + was],
+					  d->fresh_groups, is))
+			most = longer(most, ms_of(is->rule.check_timeout));
 	}
 	return most;
+}
+
+/* From a start of these resources until each has had a check. Intervals vary by a tenth. */
+static int64_t first_checks_ms(const struct qd_table *t, const struct qd_table_group *group)
+{
+	int64_t most = 0;
+	for (uint32_t i = 0; i < group->count && QD_RULE(FARM_RESTART_TRIED); i++) {
+		const struct qd_resource_rule *rule = &qd_table_resources(t)[group->first + i].rule;
+		const int64_t quick = ms_of(rule->looks_alive_interval),
+			      thorough = ms_of(rule->is_alive_interval);
+		const int64_t own = quick == 0 || (thorough != 0 && thorough < quick) ? thorough : quick;
+		if (rule->off == 0)
+			most = longer(most, own < INTERVAL_MAX_MS ? own : INTERVAL_MAX_MS);
+	}
+	return most + most / 10;
 }
 
 /* The fresh resources of `like` could take it down. */
@@ -148,7 +175,7 @@ static bool endangers(const struct qd_draft *d, const struct qd_table_group *ins
 		      const struct qd_table_group *like)
 {
 	return restarts(d, instance, like) ||
-	       (QD_RULE(FARM_CHECKS_IN_TURN) && trial_ms(d, instance, like) > 0);
+	       (QD_RULE(FARM_CHECKS_IN_TURN) && other_checks_ms(d, instance, like) > 0);
 }
 
 static const json_t *shown_of(const struct qd_draft *d, const struct qd_table_group *instance)
@@ -196,9 +223,10 @@ struct survey {
 	uint64_t retrying; /* of `running`: they start or stop after a failure */
 	uint64_t frailest; /* one of `running` */
 	int64_t frailty;
-	uint64_t checked;  /* of `running`: they only get other checks */
-	uint64_t changing; /* of `running`: they start or stop */
-	int64_t trial_ms;  /* in which the other checks answer */
+	uint64_t checked;	 /* of `running`: they only get other checks */
+	uint64_t changing;	 /* of `running`: they start or stop */
+	int64_t other_checks_ms; /* in which they answer */
+	int64_t first_checks_ms; /* in which a service that does not last after its start is found */
 };
 
 /* A whole text that has `previous_on` is a step already. */
@@ -211,7 +239,7 @@ static struct survey survey(const struct qd_draft *d, const struct qd_table_grou
 {
 	const struct qd_table_group *current = qd_conf_groups_current(d->fresh_groups, first);
 	const bool as_written = is_as_written(d, qd_table_key(d->fresh_groups, first));
-	struct survey s = {0};
+	struct survey s = {.first_checks_ms = first_checks_ms(d->fresh_groups, current)};
 	for (const struct qd_table_group *g = first; g < end_of(d->fresh_groups, first); g++) {
 		const json_t *shown = shown_of(d, g);
 		const uint64_t node = qd_set_of(g->instance);
@@ -227,9 +255,9 @@ static struct survey survey(const struct qd_draft *d, const struct qd_table_grou
 		if ((s.running & node) == 0)
 			continue;
 		const int64_t own = frailty(d, shown);
-		const int64_t trial = trial_ms(d, g, as_written ? g : current);
-		s.checked |= trial > 0 ? node : 0;
-		s.trial_ms = trial > s.trial_ms ? trial : s.trial_ms;
+		s.checked |= restarts(d, g, as_written ? g : current) ? 0 : node;
+		s.other_checks_ms =
+			longer(s.other_checks_ms, other_checks_ms(d, g, as_written ? g : current));
 		s.changing |= qd_shown_is_changing(shown) ? node : 0;
 		s.retrying |= is_retrying(shown) ? node : 0;
 		if (s.frailest == 0 || (QD_RULE(FARM_FRAILEST_FIRST) && own > s.frailty)) {
@@ -254,6 +282,7 @@ static const struct qd_table_group *next_farm(const struct qd_draft *d, const st
 
 /* ------------------------------------------------ steps */
 
+/* They run side by side, so only the first of them is watched for `trial`. */
 static bool await(struct qd_draft *d, const char *farm, uint64_t nodes, bool is_restarted, int64_t trial)
 {
 	for (uint32_t id = qd_set_next(nodes, 0); id != 0; id = qd_set_next(nodes, id)) {
@@ -261,6 +290,7 @@ static bool await(struct qd_draft *d, const char *farm, uint64_t nodes, bool is_
 					  "restarts", is_restarted, "trial_ms", (json_int_t)trial);
 		if (json_array_append_new(d->awaited, entry) != 0)
 			return qd_draft_refuse(d, QD_RESULT_FAILED, "out of memory");
+		trial = 0;
 	}
 	return true;
 }
@@ -321,11 +351,20 @@ static bool need_no_maintenance(struct qd_draft *d, const struct qd_table_group 
 		const char *node = d->fresh.nodes[g->maintenance].name;
 		return qd_draft_refuse(
 			d, QD_RESULT_FAILED,
-			"%s is in maintenance on %s: \"quorumctl maintenance off %s --group %s\" first",
-			qd_table_text(d->fresh_groups, g->name), node, node,
-			qd_table_key(d->fresh_groups, g));
+			"%s is in maintenance on %s: \"quorumctl maintenance off %s --group %s\" first%s",
+			qd_table_text(d->fresh_groups, g->name), node, node, qd_table_key(d->fresh_groups, g),
+			d->continued != NULL ? ", and then repeat this command: the farm is half changed"
+					     : "");
 	}
 	return true;
+}
+
+/* In that time these instances fail, if the change makes them. One that has to start passes its checks by that. */
+static int64_t trial_ms(const struct survey *s, uint64_t tried)
+{
+	const bool only_checks = s->running != 0 && s->running == s->checked;
+	return longer(only_checks ? 0 : s->first_checks_ms,
+		      (tried & ~s->down & ~s->changing) != 0 ? s->other_checks_ms : 0);
 }
 
 static bool step(struct qd_draft *d, const struct qd_splice *in_force, const struct qd_table_group *first,
@@ -344,11 +383,13 @@ static bool step(struct qd_draft *d, const struct qd_splice *in_force, const str
 	const bool is_last = (s.running | next | unproven(d, &s)) == 0;
 	const uint64_t later = QD_RULE(FARM_ABSENT_LAST) ? s.running | s.absent : s.running;
 	const uint64_t held = is_last ? 0 : later & ~next;
-	/* The first instance shows whether the checks can pass. One that has to start shows it by that. */
-	const bool is_trial = held != 0 && s.done == 0 && (next & s.changing) == 0;
-	return await(d, farm, next & ~s.checked, true, 0) &&
-	       await(d, farm, next & s.checked, false, is_trial ? s.trial_ms : 0) &&
-	       await(d, farm, unproven(d, &s), false, 0) && release_all(d, farm) &&
+	/* The first instance that an order sees with the change shows whether it lasts. */
+	const bool is_first = held != 0 && (s.done == 0 || unproven(d, &s) != 0);
+	const int64_t trial = is_first ? trial_ms(&s, next | unproven(d, &s)) : 0;
+	const uint64_t started = next & ~s.checked;
+	return await(d, farm, started, true, trial) &&
+	       await(d, farm, next & s.checked, false, started == 0 ? trial : 0) &&
+	       await(d, farm, unproven(d, &s), false, next == 0 ? trial : 0) && release_all(d, farm) &&
 	       (held == 0 || hold(d, in_force, farm, held));
 }
 

@@ -106,6 +106,13 @@ static bool has_heard(const struct qd_watch *w, const json_t *group)
 	return !is_decided_again || qd_shown_differs(group, before, "token");
 }
 
+/* slow_checks would hide a check that never answers until the trial is over. */
+static bool is_slow_on_trial(const struct qd_watch *w, const json_t *group, const json_t *failure)
+{
+	return QD_RULE(FARM_CHECKS_PROMPT) && w->trial_ms > 0 && has_text(group, "name", w->name) &&
+	       json_integer_value(json_object_get(failure, "slow_checks")) > 0;
+}
+
 /* The newest failure since the order, where it was to go; NULL: none is known. */
 static const json_t *failure_there(const struct qd_watch *w, const json_t *before, const json_t *group)
 {
@@ -117,7 +124,8 @@ static const json_t *failure_there(const struct qd_watch *w, const json_t *befor
 					     : qd_shown_farm(group) != NULL ||
 						       has_text(f, "node", qd_text_at(before, "node")) ==
 							       w->in_place) &&
-			      json_integer_value(json_object_get(f, "count")) > 0;
+			      (json_integer_value(json_object_get(f, "count")) > 0 ||
+			       is_slow_on_trial(w, group, f));
 		for (size_t k = 0; counts && k < json_array_size(known); k++)
 			counts = json_equal(json_array_get(known, k), f) == 0;
 		if (counts)
@@ -163,8 +171,10 @@ static bool has_failed_since(struct qd_watch *w, const json_t *before, const jso
 {
 	const json_t *f = failure_there(w, before, group);
 	if (f != NULL)
-		add(w->complaints, json_sprintf("%s/%s has failed: %s", qd_text_at(group, "name"),
-						qd_text_at(f, "resource"), qd_text_at(f, "text")));
+		add(w->complaints,
+		    json_sprintf("%s/%s has failed: %s", qd_text_at(group, "name"), qd_text_at(f, "resource"),
+				 is_slow_on_trial(w, group, f) ? "a check took longer than check_timeout"
+							       : qd_text_at(f, "text")));
 	return f != NULL;
 }
 
@@ -219,9 +229,10 @@ static void report(struct qd_watch *w, const json_t *group)
 		check_move(w, group);
 }
 
-static int64_t probation_polls(const struct qd_watch *w)
+static int64_t probation_polls(const struct qd_watch *w, const json_t *group)
 {
-	return PROBATION_POLLS + (QD_RULE(FARM_CHECKS_TRIED) ? w->trial_ms / QD_WATCH_AGAIN_MS : 0);
+	const bool is_tried = QD_RULE(FARM_CHECKS_TRIED) && is(group, "good");
+	return PROBATION_POLLS + (is_tried ? w->trial_ms / QD_WATCH_AGAIN_MS : 0);
 }
 
 /* Whether an instance without its node is a trouble depends on the others: none is reported before all have settled.
@@ -247,7 +258,7 @@ static bool take_groups(struct qd_watch *w, const json_t *named, const json_t *l
 	}
 	if (!settled && ++w->idle_polls < GROUP_IDLE_POLLS)
 		return false;
-	if (w->on_probation && w->probation_polls++ < probation_polls(w))
+	if (w->on_probation && w->probation_polls++ < probation_polls(w, json_array_get(named, 0)))
 		return false;
 	for (size_t i = 0; i < json_array_size(named); i++)
 		report(w, json_array_get(named, i));

@@ -17,7 +17,7 @@ struct qd_watch {
 	bool in_place; /* resources restart on their node: it waits until it has seen that, and they are back */
 	bool is_restarted;    /* by an earlier order, or it needs none: there is no restart to see */
 	bool on_probation;    /* and then a little longer; any failure of that one group ends it */
-	int64_t trial_ms;     /* so much longer still: it has new checks, which may take that long to fail */
+	int64_t trial_ms;     /* so much longer still, for its checks; one that is only slow ends it, too */
 	const json_t *passed; /* groups that must work: it waits for them, and their failure ends it */
 	bool precedes_step;   /* of a rollout: so does a failure from before the order, if it lasts */
 

@@ -197,22 +197,32 @@ static void change_tests(struct qd_instance *instance, uint32_t i)
 	instance->due_operations |= instance->operations[i].kill != QD_KILL_NOTHING ? bit(i) : 0;
 }
 
+/* A farm's instance runs other checks at once: the next instance gets them only if they pass. */
+static void try_checks(struct qd_instance *instance, uint64_t resources, struct qd_mono now)
+{
+	if (resources == 0 || instance->group->farm == 0 || !qd_instance_has_begun(instance))
+		return;
+	qd_lifecycle_check_anew(&instance->lifecycle, resources, now);
+	qd_instance_settle(instance, now);
+}
+
 /* `group` is the same, but for its checks perhaps. A resource that has failed is tried again if it gets other ones.
- * A farm's instance runs them at once: the next instance gets them only if they pass. */
-static void take_new_checks(struct qd_instance *instance, const struct qd_table *table,
-			    const struct qd_table_group *group, struct qd_mono now)
+ * Returns those that do. */
+static uint64_t take_new_checks(struct qd_instance *instance, const struct qd_table *table,
+				const struct qd_table_group *group, struct qd_mono now)
 {
 	const struct qd_table_resource *fresh = &qd_table_resources(table)[group->first];
+	uint64_t changed = 0;
 	for (uint32_t i = 0; i < instance->lifecycle.count && !instance->lifecycle.given_up; i++) {
 		if (qd_table_same_checks(instance->definition->table, qd_instance_resource(instance, i),
 					 table, &fresh[i]))
 			continue;
 		change_tests(instance, i);
-		if (group->farm != 0 && fresh[i].rule.is_alive_interval.ns != 0)
-			instance->lifecycle.resources[i].check_at = now;
+		changed |= bit(i);
 		if (instance->lifecycle.resources[i].state == QD_RESOURCE_FAILED)
 			qd_instance_reset(instance, qd_instance_resource_id(instance, i), now);
 	}
+	return changed;
 }
 
 /* While it runs, only what the table changes stops; that may take back what an earlier table has begun. False: it does
@@ -251,8 +261,9 @@ void qd_instance_take_table(struct qd_instance *instance, struct qd_definition *
 	qd_machine_tell(instance, QD_TELL_TABLE, QD_RESOURCE_ANY, now);
 	qd_instance_set_maintenance(instance, group != NULL && qd_table_in_maintenance(table, group), now);
 	if (same) {
-		take_new_checks(instance, table, group, now);
+		const uint64_t checked = take_new_checks(instance, table, group, now);
 		qd_instance_define(instance, newest, group);
+		try_checks(instance, checked, now);
 	}
 	const bool goes_on = known && hold_changed(instance, table, group, now);
 	if (!same && !goes_on)
@@ -319,11 +330,13 @@ static void take_correction(struct qd_instance *instance, struct qd_definition *
 			qd_instance_reset(instance, qd_instance_resource_id(instance, i), now);
 }
 
-/* Each resource goes on as what it was in `old`; a new one is probed. */
-static void carry_resources(struct qd_instance *instance, const struct qd_instance *old, struct qd_mono now)
+/* Each resource goes on as what it was in `old`; a new one is probed. Returns those with other checks. */
+static uint64_t carry_resources(struct qd_instance *instance, const struct qd_instance *old,
+				struct qd_mono now)
 {
 	struct qd_resource_rule rules[QD_RESOURCES_MAX];
 	uint32_t from[QD_RESOURCES_MAX];
+	uint64_t checked = 0;
 	const struct qd_table *table = instance->definition->table;
 	instance->due_operations = instance->suspects = instance->timed = instance->surroundings.lacking = 0;
 	for (uint32_t i = 0; i < instance->group->count; i++) {
@@ -339,19 +352,22 @@ static void carry_resources(struct qd_instance *instance, const struct qd_instan
 		instance->suspects |= (old->suspects >> from[i] & 1) << i;
 		instance->timed |= instance->operations[i].checks.count > 0 ? bit(i) : 0;
 		if (!qd_table_same_checks(old->definition->table, qd_instance_resource(old, from[i]), table,
-					  qd_instance_resource(instance, i)))
+					  qd_instance_resource(instance, i))) {
 			change_tests(instance, i);
+			checked |= bit(i);
+		}
 	}
 	qd_lifecycle_renew(&instance->lifecycle, &old->lifecycle, rules, from, instance->group->count, now);
 	qd_lifecycle_tie(&instance->lifecycle, qd_table_ties(table, instance->group));
 	if (!qd_table_gains_disk(old->definition->table, old->group, table, instance->group))
-		return;
+		return checked;
 	qd_lifecycle_gain_disk(&instance->lifecycle);
 	for (uint32_t i = 0; i < instance->group->count;
 	     i++) /* the check of a set takes the disks that were added */
 		if (qd_table_disks(table, qd_instance_resource(instance, i)) != NULL &&
 		    instance->lifecycle.resources[i].state == QD_RESOURCE_ONLINE)
 			instance->lifecycle.resources[i].check_at = now;
+	return checked;
 }
 
 static bool has_name(const struct qd_instance *instance, const struct qd_scope *scope)
@@ -378,7 +394,7 @@ static void renew(struct qd_instance *instance, struct qd_definition *newest,
 	*old = *instance;
 	qd_definition_hold(old->definition);
 	set_definition(instance, newest, group);
-	carry_resources(instance, old, now);
+	const uint64_t checked = carry_resources(instance, old, now);
 	for (uint32_t i = 0; i < old->lifecycle.count; i++) {
 		const struct qd_scope scope = qd_instance_scope(old, i);
 		if (!has_name(instance, &scope))
@@ -388,6 +404,7 @@ static void renew(struct qd_instance *instance, struct qd_definition *newest,
 	qd_machine_free_instance(instance->env->machine, old);
 	qd_instance_clear_reason(instance, now);
 	qd_instance_settle(instance, now);
+	try_checks(instance, checked, now);
 }
 
 bool qd_instance_catch_up(struct qd_instance *instance, struct qd_definition *newest, struct qd_mono now)

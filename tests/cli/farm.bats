@@ -368,3 +368,17 @@ SH
   run -1 grep previous "$T/after"
   [ ! -s "$T/stops" ]
 }
+
+@test "farm: a service that does not last until its first check goes no further" {
+  # shellcheck disable=SC2016 # the agent's own variables
+  sed -i '/^monitor)/a [ -z "$BRIEF" ] || [ -n "$(find "$runs" -newermt "3 seconds ago")" ] || exit 7' "$T/agent"
+  run -1 ctl 2 resource set web/server parameters.BRIEF=1 --yes
+  [[ $output == *'web@alpha/server has failed'*'the change stops at web@alpha'* ]]
+  [ "$(grep -c '^web [bg]' "$T/stops")" = 0 ]
+}
+
+@test "farm: a new check is tried at once, also beside a restart" {
+  run -1 edited "s|cache: {|&check_file: $T/absent, |; s|server: {|&parameters: {A: b}, |"
+  [[ $output == *'web@alpha/cache has failed'*'the change stops at web@alpha'* ]]
+  [ "$(grep -c '^web [bg]' "$T/stops")" = 0 ]
+}

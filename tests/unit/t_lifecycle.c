@@ -51,6 +51,28 @@ static void left_alone(void)
 	UNIT_TEXT(w.log, "stop3 stop1 start1 start3");
 }
 
+static void other_checks_run_at_once(void)
+{
+	for (int is_under_way = 0; is_under_way <= 1; is_under_way++) {
+		begin_online();
+		if (is_under_way != 0) {
+			w.lifecycle.resources[SERVICE].check_at = w.now;
+			qd_lifecycle_poll(&w.lifecycle, w.now);
+			take();
+		}
+		qd_lifecycle_check_anew(&w.lifecycle, 1 << SERVICE, w.now);
+		take();
+		UNIT_TEXT(w.log, is_under_way != 0 ? "cancel3" : "");
+		if (is_under_way != 0)
+			answer(SERVICE, QD_DID_GOOD);
+		qd_lifecycle_poll(&w.lifecycle, w.now);
+		take();
+		UNIT_EQUAL(w.lifecycle.resources[SERVICE].state, QD_RESOURCE_ONLINE);
+		UNIT_EQUAL(w.lifecycle.resources[SERVICE].busy, QD_DO_CHECK);
+		UNIT_EQUAL(w.lifecycle.resources[ADDRESS].busy, QD_DO_NONE);
+	}
+}
+
 static void checks_only_observe(void)
 {
 	begin_online();
@@ -597,6 +619,7 @@ static void a_hurried_stop_waits_for_no_probe(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"other checks run at once, in place of one that is under way", other_checks_run_at_once},
 	{"in maintenance checks go on, and only observe", checks_only_observe},
 	{"a resource that stays down asks for no order", what_stays_down_asks_for_no_order},
 	{"after the end of the lease, a stop waits for no probe", a_hurried_stop_waits_for_no_probe},

@@ -148,7 +148,8 @@ static void one_order_at_a_time(void)
 }
 
 /* The first step of "config apply" waits for `expected`, or is refused with that reason. `shown` is taken over. */
-static void begins_with(const char *old, const char *fresh, json_t *shown, const char *expected)
+static void check_first_step(const char *old, const char *fresh, json_t *shown, const char *expected,
+			     bool with_trials)
 {
 	struct qd_draft *d = calloc(1, sizeof(*d));
 	char found[TEXT_BYTES] = "";
@@ -165,7 +166,7 @@ static void begins_with(const char *old, const char *fresh, json_t *shown, const
 		const int trial_ms = (int)json_integer_value(json_object_get(entry, "trial_ms"));
 		(void)snprintf(found + strlen(found), sizeof(found) - strlen(found), "%s%s", i > 0 ? " " : "",
 			       qd_text_at(entry, "name"));
-		if (trial_ms != 0)
+		if (with_trials && trial_ms != 0)
 			(void)snprintf(found + strlen(found), sizeof(found) - strlen(found), " for %d ms",
 				       trial_ms);
 	}
@@ -173,6 +174,11 @@ static void begins_with(const char *old, const char *fresh, json_t *shown, const
 	json_decref(d->body);
 	json_decref(shown);
 	qd_draft_free(d);
+}
+
+static void begins_with(const char *old, const char *fresh, json_t *shown, const char *expected)
+{
+	check_first_step(old, fresh, shown, expected, false);
 }
 
 #define FARM(name, keys) "  " name ": {mode: farm, " keys "}\n"
@@ -254,8 +260,11 @@ static void a_start_has_steps_if_something_runs(void)
 }
 
 #define CHECKED(port, keys) ON_TWO("script: /0, check_tcp: '127.0.0.1:" port "'" keys)
+#define SELDOM(interval) ON_TWO("script: /1, looks_alive_interval: 0s, is_alive_interval: " interval)
+#define PAIR(port, script)                                                                                   \
+	ON_TWO("resources: {p: {script: /0, check_tcp: '127.0.0.1:" port "'}, q: {script: " script "}}")
 
-static void a_new_check_is_tried_on_one(void)
+static void a_change_is_tried_on_one(void)
 {
 	static const struct {
 		const char *what, *old, *fresh, *state_of_b, *expected;
@@ -265,17 +274,24 @@ static void a_new_check_is_tried_on_one(void)
 		 "x@a for 9000 ms"},
 		{"a start waits for it", CHECKED("1", ""), CHECKED("2", ""), "online pending", "x@b"},
 		{"a restart proves it", CHECKED("1", ""), CHECKED("2", ", parameters: {A: b}"), "online",
-		 "x@a"},
+		 "x@a for 5500 ms"},
+		{"beside a restart", PAIR("1", "/0"), PAIR("2", "/1"), "online", "x@a for 30000 ms"},
+		{"no quick checks", ON_TWO("script: /0"), SELDOM("10s"), "online", "x@a for 11000 ms"},
+		{"rare checks", ON_TWO("script: /0"), SELDOM("1h"), "online", "x@a for 66000 ms"},
+		{"no checks", ON_TWO("script: /0"), SELDOM("0s"), "online", "x@a"},
+		{"a failed one is first", ON_TWO("script: /0"), ON_TWO("script: /1"), "failed",
+		 "x@b for 5500 ms"},
+		{"a repeat", STOPPED_AT_A, ON_TWO("script: /1"), "online", "x@a for 5500 ms"},
 		{"removed", CHECKED("1", ""), ON_TWO("script: /0"), "online", ""},
 		{"the same", CHECKED("1", ""), CHECKED("1", ", check_timeout: 9s"), "online", ""},
 		{"never run", CHECKED("1", ""), CHECKED("2", ", is_alive_interval: 0s"), "online", ""},
 	};
 	for (size_t i = 0; i < UNIT_COUNT(cases); i++) {
 		unit_case("%s", cases[i].what);
-		begins_with(cases[i].old, cases[i].fresh,
-			    json_pack("[o,o]", instance("x@a", "online", NULL),
-				      instance("x@b", cases[i].state_of_b, NULL)),
-			    cases[i].expected);
+		check_first_step(cases[i].old, cases[i].fresh,
+				 json_pack("[o,o]", instance("x@a", "online", NULL),
+					   instance("x@b", cases[i].state_of_b, NULL)),
+				 cases[i].expected, true);
 	}
 }
 
@@ -314,7 +330,7 @@ static const struct unit_test TESTS[] = {
 	{"a change begins where a farm that runs after it has failed", a_failed_dependent_goes_first},
 	{"absent instances get a change when it has worked on the only one that runs",
 	 an_absent_instance_goes_last},
-	{"a new check is tried on one instance first", a_new_check_is_tried_on_one},
+	{"a change is tried on one instance first, until its checks have run", a_change_is_tried_on_one},
 	{"the farms of one change begin on the same node", farms_share_a_node},
 	{"a new instance gets a change before a running one", a_new_instance_goes_first},
 	{"so does one that still tries to start", a_retrying_instance_goes_first},

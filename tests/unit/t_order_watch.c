@@ -168,7 +168,31 @@ static void a_check_may_time_out(void)
 	}
 }
 
+static void a_slow_check_stops_a_trial(void)
+{
+	json_t *first = json_pack("[o]", instance("web@a", "online", 1, 0)), *later = json_deep_copy(first);
+	json_t *entry = json_array_get(json_object_get(json_array_get(later, 0), "failures"), 0);
+	struct qd_watch w = {.verb = QD_VERB_RESOURCE_SET,
+			     .name = "web@a",
+			     .before = json_incref(first),
+			     .in_place = true,
+			     .is_restarted = true,
+			     .on_probation = true,
+			     .trial_ms = 5000};
+	bool ended = false;
+	UNIT_EQUAL(json_object_set_new(entry, "slow_checks", json_integer(1)), 0);
+	for (uint32_t i = 0; i < MINUTE_POLLS && !ended; i++)
+		ended = qd_watch_take(&w, i < 5 * SECOND_POLLS ? first : later);
+	UNIT_EQUAL(w.result, QD_RESULT_FAILED);
+	UNIT_TEXT(json_string_value(json_array_get(w.complaints, 0)),
+		  "web@a/server has failed: a check took longer than check_timeout");
+	qd_watch_free(&w);
+	json_decref(first);
+	json_decref(later);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a check that is only slow stops a trial", a_slow_check_stops_a_trial},
 	{"the trial of a new check outlasts its timeout", a_check_may_time_out},
 	{"a failure stops the change of a farm, even if a restart has mended it", a_failure_stops_a_change},
 	{"a move that ends elsewhere without a failure points to other orders", a_move_is_overtaken},

@@ -162,6 +162,17 @@ static void the_address_stops_last(void)
 	}
 }
 
+static void an_ignored_check_gives_way(void)
+{
+	begin_suspendable();
+	qd_lifecycle_set_maintenance(&w.lifecycle, true, w.now);
+	take();
+	qd_lifecycle_set_maintenance(&w.lifecycle, false, w.now);
+	take();
+	call(qd_lifecycle_suspend);
+	UNIT_TEXT(w.log, "cancel0 cancel1 cancel2 cancel3");
+}
+
 static void a_check_gives_way(void)
 {
 	begin_suspendable();
@@ -317,6 +328,7 @@ static void unreported_until_it_has_resumed(void)
 }
 
 static const struct unit_test TESTS[] = {
+	{"a check from a maintenance does not hold a suspension up", an_ignored_check_gives_way},
 	{"a group is not reported as online before it has resumed", unreported_until_it_has_resumed},
 	{"an address in another network namespace cannot be suspended", address_in_another_namespace},
 	{"no check begins in the last moments of a lease", no_check_at_the_last_moment},

@@ -124,6 +124,8 @@ static inline bool is_needed(const struct qd_lifecycle *l, uint32_t i)
 
 /* --- lifecycle.c */
 void qd_lifecycle_ask(struct qd_lifecycle *l, uint32_t i, enum qd_resource_do what, struct qd_mono now);
+/* Cancels the check of an online resource, and ignores its answer. True: a check is under way. */
+bool qd_lifecycle_recall_check(struct qd_lifecycle *l, uint32_t i, struct qd_mono now);
 void qd_lifecycle_tick(struct qd_lifecycle *l, struct qd_mono now);
 
 /* --- blame.c */

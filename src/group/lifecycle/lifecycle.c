@@ -79,6 +79,17 @@ void qd_lifecycle_ask(struct qd_lifecycle *l, uint32_t i, enum qd_resource_do wh
 									       : rule->check_timeout);
 }
 
+bool qd_lifecycle_recall_check(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
+{
+	struct qd_resource *r = &l->resources[i];
+	if (!qd_resource_do_is_check(r->busy))
+		return false;
+	if (!r->recalled || !r->ended)
+		qd_lifecycle_ask(l, i, QD_DO_CANCEL, now);
+	r->recalled = true;
+	return true;
+}
+
 /* What is under way is not wanted any more. A service whose check hangs is stopped politely, if at all. */
 static void call_off(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 {
@@ -418,6 +429,18 @@ static void adopt_again(struct qd_lifecycle *l, struct qd_mono now)
 			move_maintenance(l, REPROBES);
 		l->resources[i].stop_step = l->hurried ? QD_STEP_PROVE : QD_STEP_ADOPT;
 		qd_lifecycle_ask(l, i, QD_DO_CHECK, now);
+	}
+}
+
+void qd_lifecycle_check_anew(struct qd_lifecycle *l, uint64_t resources, struct qd_mono now)
+{
+	l->ask_count = 0;
+	for (uint32_t i = 0; i < l->count; i++) {
+		if ((resources & bit(i)) == 0 || l->resources[i].state != QD_RESOURCE_ONLINE ||
+		    l->rules[i].is_alive_interval.ns == 0 || !QD_RULE(FARM_CHECKS_AT_ONCE))
+			continue;
+		(void)qd_lifecycle_recall_check(l, i, now); /* the new one follows in any case */
+		l->resources[i].check_at = now;
 	}
 }
 

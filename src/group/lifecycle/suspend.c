@@ -78,18 +78,6 @@ void qd_lifecycle_defer_checks(struct qd_lifecycle *l, struct qd_mono begin_stop
 		qd_lifecycle_defer_checks_until(l, begin_stop);
 }
 
-/* True: a check is under way. */
-static bool recall_check(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
-{
-	struct qd_resource *r = &l->resources[i];
-	const bool checks = r->busy == QD_DO_LOOKS_ALIVE || r->busy == QD_DO_CHECK;
-	if (checks && !r->recalled) {
-		r->recalled = true;
-		qd_lifecycle_ask(l, i, QD_DO_CANCEL, now);
-	}
-	return checks;
-}
-
 bool qd_suspension_evict(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
@@ -97,7 +85,7 @@ bool qd_suspension_evict(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 	if (!l->evicted || l->hurried || !able || r->state != QD_RESOURCE_ONLINE ||
 	    r->suspension != QD_SUSPENSION_NONE)
 		return false;
-	if (recall_check(l, i, now))
+	if (qd_lifecycle_recall_check(l, i, now))
 		return true;
 	r->suspension = QD_SUSPENSION_PARTIAL;
 	qd_lifecycle_ask(l, i, QD_DO_SUSPEND, now);
@@ -116,7 +104,7 @@ bool qd_suspension_tick(struct qd_lifecycle *l, uint32_t i, struct qd_mono now)
 {
 	struct qd_resource *r = &l->resources[i];
 	const bool held = r->suspension != QD_SUSPENSION_NONE;
-	if (l->suspended && recall_check(l, i, now))
+	if (l->suspended && qd_lifecycle_recall_check(l, i, now))
 		return true;
 	if (r->busy == QD_DO_NONE && (l->suspended ? !held : held && needs_serve(l, i))) {
 		r->suspension = QD_SUSPENSION_PARTIAL;
