@@ -158,7 +158,7 @@ cib() {
 }
 
 @test "a ping with its rule becomes a check" {
-  import 1 "$(with_ping 10.0.0.254 1)" 'it becomes a check, which forbids no start'
+  import 1 "$(with_ping 10.0.0.254 1)" 'it becomes check_ping, which forbids no start'
   [ "$(wc -l <findings)" = 2 ]
   has 'check_ping'
   has '10.0.0.254'

@@ -123,10 +123,10 @@ static void read_rule(struct qd_cib *c, const struct operand *o, struct qd_xml *
 			c, QD_CIB_DIFFERS, rule,
 			"its preference becomes a check: the group stops while no node's pings are answered");
 	else if (with_none < score)
-		qd_cib_report(
-			c, QD_CIB_DIFFERS, rule,
-			"it becomes a check, which forbids no start: on a node whose pings are not answered, "
-			"the group's first resource runs until start_timeout");
+		qd_cib_report(c, QD_CIB_DIFFERS, rule,
+			      "it becomes check_ping, which forbids no start: the group may start on a node "
+			      "whose pings are not answered, "
+			      "and then leaves it only after start_timeout");
 	for (uint32_t i = qd_groups_set_next(&o->groups, 0); with_none < score && i < QD_GROUPS_MAX;
 	     i = qd_groups_set_next(&o->groups, i + 1)) {
 		struct qd_cib_group *g = &c->groups[i];

@@ -210,10 +210,10 @@ static void write_ping(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib_
 	}
 	qd_yaml_add(y, "]\n");
 	if (*list != '\0')
-		qd_cib_report(
-			c, QD_CIB_DIFFERS, g->ping,
-			"every host of check_ping must answer, so %s gets only the first %u of host_list",
-			g->name, count);
+		qd_cib_report(c, QD_CIB_DIFFERS, g->ping,
+			      "every host of check_ping must answer, so %s gets only the first %u of "
+			      "host_list, and fails if one of those is down",
+			      g->name, count);
 }
 
 static void write_reactions(struct qd_cib *c, struct qd_yaml *y, bool stops, bool pings)
