@@ -472,7 +472,8 @@ bool qd_draft_continue_rollout(struct qd_draft *d)
 		json_decref(found);
 		if (QD_RULE(FARM_ONE_ORDER) && !is_own)
 			return qd_draft_refuse(d, QD_RESULT_FAILED,
-					       "%s was changed by another order meanwhile, so this one stops",
+					       "%s was changed by another order meanwhile, so this one stops "
+					       "and that one goes on",
 					       farm);
 		if (!release_all(d, farm))
 			return false;

@@ -166,16 +166,32 @@ static bool is_contrary(const struct qd_watch *w, const json_t *group)
 					     : runs && has_text(group, "wanted", "offline");
 }
 
+/* `failure` may be NULL. */
+static bool complain_of(struct qd_watch *w, const json_t *group, const json_t *failure)
+{
+	if (failure != NULL)
+		add(w->complaints, json_sprintf("%s/%s has failed: %s", qd_text_at(group, "name"),
+						qd_text_at(failure, "resource"),
+						is_slow_on_trial(w, group, failure)
+							? "a check took longer than check_timeout"
+							: qd_text_at(failure, "text")));
+	return failure != NULL;
+}
+
 /* Complains if so. */
 static bool has_failed_since(struct qd_watch *w, const json_t *before, const json_t *group)
 {
-	const json_t *f = failure_there(w, before, group);
-	if (f != NULL)
-		add(w->complaints,
-		    json_sprintf("%s/%s has failed: %s", qd_text_at(group, "name"), qd_text_at(f, "resource"),
-				 is_slow_on_trial(w, group, f) ? "a check took longer than check_timeout"
-							       : qd_text_at(f, "text")));
-	return f != NULL;
+	return complain_of(w, group, failure_there(w, before, group));
+}
+
+/* At the end of a trial, a check that was slow before the order counts, too. NULL: none is. */
+static const json_t *still_slow(const struct qd_watch *w, const json_t *group)
+{
+	const json_t *list = json_object_get(group, "failures");
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (is_slow_on_trial(w, group, json_array_get(list, i)))
+			return json_array_get(list, i);
+	return NULL;
 }
 
 /* Complains if a restart will not end well. */
@@ -260,8 +276,11 @@ static bool take_groups(struct qd_watch *w, const json_t *named, const json_t *l
 		return false;
 	if (w->on_probation && w->probation_polls++ < probation_polls(w, json_array_get(named, 0)))
 		return false;
-	for (size_t i = 0; i < json_array_size(named); i++)
-		report(w, json_array_get(named, i));
+	for (size_t i = 0; i < json_array_size(named); i++) {
+		const json_t *g = json_array_get(named, i);
+		if (!complain_of(w, g, still_slow(w, g)))
+			report(w, g);
+	}
 	if (laggard != NULL)
 		add(w->complaints, state_of(laggard, qd_text_at(laggard, "why")));
 	w->result = json_array_size(w->complaints) == 0 ? QD_RESULT_DONE : QD_RESULT_FAILED;

@@ -27,6 +27,7 @@ YAML
 }
 
 teardown() {
+  [ -z "${SILENT_PID-}" ] || kill "$SILENT_PID"
   cluster_stop
 }
 
@@ -381,4 +382,18 @@ SH
   run -1 edited "s|cache: {|&check_file: $T/absent, |; s|server: {|&parameters: {A: b}, |"
   [[ $output == *'web@alpha/cache has failed'*'the change stops at web@alpha'* ]]
   [ "$(grep -c '^web [bg]' "$T/stops")" = 0 ]
+}
+
+@test "farm: a check that never answers goes no further, also when the change is repeated" {
+  python3 -c 'import signal, socket
+server = socket.create_server(("127.0.0.1", 0))
+print(server.getsockname()[1], flush=True)
+signal.pause()' >"$T/port" 3>&- &
+  SILENT_PID=$!
+  tgt_wait 30 test -s "$T/port"
+  for _ in first repeat; do
+    run -1 ctl 2 resource set web/server "check_http=http://127.0.0.1:$(cat "$T/port")/" slow_checks=2 check_timeout=1s --yes
+    [[ $output == *'web@alpha/server has failed: a check took longer'*'the change stops at web@alpha'* ]]
+    ctl 3 config show | grep 'previous_on: \[beta, gamma\]'
+  done
 }

@@ -138,8 +138,9 @@ static void one_order_at_a_time(void)
 		struct qd_draft *of_first = step(&f, "/1", first), *of_second = step(&f, scripts[i], second);
 		unit_case("%s", scripts[i]);
 		UNIT_TEXT(f.versions, i == 0 ? "1100" : "2200");
-		UNIT_TEXT(i == 0 ? of_second->why : of_first->why,
-			  "web was changed by another order meanwhile, so this one stops");
+		UNIT_TEXT(
+			i == 0 ? of_second->why : of_first->why,
+			"web was changed by another order meanwhile, so this one stops and that one goes on");
 		qd_draft_free(first);
 		qd_draft_free(second);
 		qd_draft_free(of_first);
