@@ -191,6 +191,7 @@ guest_tsc() {
 
 GUEST_CODE_MIB=1024 # for translated code. A guest with systemd needs 250 MiB in its first minutes.
 GUEST_CPU=Nehalem,+rdrand # QEMU is slow at what later ones offer: AVX, fast strings, five levels of page tables
+GUEST_THREAD=multi # QEMU has a thread for each processor
 
 # guest_start NAME ROLE [option=value ...]; QEMU arguments of a case go into the array GUEST_QEMU
 guest_start() {
@@ -214,8 +215,8 @@ guest_start() {
   cd "$VM_RUN" || die "no $VM_RUN"
   # No function here: $! must be QEMU itself (nsenter and setpriv become it).
   nsenter --net="/proc/$VM_HOLDER/ns/net" setpriv --pdeathsig KILL qemu-system-x86_64 \
-    -accel tcg,tb-size="$GUEST_CODE_MIB" -machine q35 -cpu "$GUEST_CPU" -smp 1 -m 384 -nodefaults -no-user-config -display none \
-    -no-reboot -kernel "$VM_KERNEL" -initrd initrd -append "$append" \
+    -accel tcg,thread="$GUEST_THREAD",tb-size="$GUEST_CODE_MIB" -machine q35 -cpu "$GUEST_CPU" -smp 1 -m 384 \
+    -nodefaults -no-user-config -display none -no-reboot -kernel "$VM_KERNEL" -initrd initrd -append "$append" \
     -serial "file:$name.log" -serial "unix:$name.shell,server=on,wait=off" -qmp "unix:$name.qmp,server=on,wait=off" \
     "${net[@]}" "${disks[@]}" "${GUEST_QEMU[@]}" </dev/null >"$name.out" 2>&1 &
   guest_pid[$name]=$!

@@ -106,6 +106,9 @@ servers_target_start() {
 }
 
 server_start() {
+  # In several threads, QEMU 7.2 can hang a guest whose kernel patches its own code, as for a static key.
+  # shellcheck disable=SC2034  # for guest_start
+  [ "$SERVER_PROCESSORS" = 1 ] || local GUEST_THREAD=single
   GUEST_QEMU=(-m 768 -smp "$SERVER_PROCESSORS" -drive "file=$IMAGE_ROOT,format=raw,if=virtio,snapshot=on")
   guest_start "$1" server "${@:2}" volumes=$SERVER_VOLUME nvme="$SERVER_NVME"
   # shellcheck disable=SC2034  # for guest_start
