@@ -102,8 +102,7 @@ all_run() { [ "$(ctl "$1" group list --json | gojq '[.[] | select(.state == "onl
   all_see "$L" unwritable
   run ! ctl "$M" node pause "${NAMES[L]}" --drain
   [[ $output == *'stop quorumd there, then ask on another one'* ]]
-  pid=NODE_PID_$L
-  kill "${!pid}"
+  node_stop "$L"
   has_left() { all_run "$M" && [ "$(ctl "$M" group list --json | gojq --arg node "${NAMES[L]}" 'any(.node == $node)')" = false ]; }
   tgt_wait 30 has_left
   ctl "$M" node pause "${NAMES[L]}" --drain
