@@ -130,11 +130,6 @@ static int64_t longer(int64_t a, int64_t b)
 	return a > b ? a : b;
 }
 
-static int64_t ms_of(struct qd_span span)
-{
-	return span.ns / qd_span_ms(1).ns;
-}
-
 /* The longest check_timeout among the resources that go on with other checks from `like`. 0: none does. */
 static int64_t other_checks_ms(const struct qd_draft *d, const struct qd_table_group *instance,
 			       const struct qd_table_group *like)
@@ -150,7 +145,7 @@ static int64_t other_checks_ms(const struct qd_draft *d, const struct qd_table_g
 		    *qd_table_text(d->fresh_groups, is->tests) != '\0' &&
 		    !qd_table_same_checks(d->groups, &qd_table_resources(d->groups)[old->first + was],
 					  d->fresh_groups, is))
-			most = longer(most, ms_of(is->rule.check_timeout));
+			most = longer(most, qd_span_to_ms(is->rule.check_timeout));
 	}
 	return most;
 }
@@ -161,8 +156,8 @@ static int64_t first_checks_ms(const struct qd_table *t, const struct qd_table_g
 	int64_t most = 0;
 	for (uint32_t i = 0; i < group->count && QD_RULE(FARM_RESTART_TRIED); i++) {
 		const struct qd_resource_rule *rule = &qd_table_resources(t)[group->first + i].rule;
-		const int64_t quick = ms_of(rule->looks_alive_interval),
-			      thorough = ms_of(rule->is_alive_interval);
+		const int64_t quick = qd_span_to_ms(rule->looks_alive_interval),
+			      thorough = qd_span_to_ms(rule->is_alive_interval);
 		const int64_t own = quick == 0 || (thorough != 0 && thorough < quick) ? thorough : quick;
 		if (rule->off == 0)
 			most = longer(most, own < INTERVAL_MAX_MS ? own : INTERVAL_MAX_MS);

@@ -148,6 +148,22 @@ static void one_order_at_a_time(void)
 	}
 }
 
+static void a_maintenance_interrupts(void)
+{
+	struct farm f = farm_of("0000", 0);
+	struct qd_draft *first = step(&f, "/1", NULL);
+	char text[2 * TEXT_BYTES];
+	(void)snprintf(text, sizeof(text), "%s    maintenance: d\n", f.text);
+	take_text(&f, text);
+	struct qd_draft *second = step(&f, "/1", first);
+	UNIT_TEXT(second->why,
+		  "web@d is in maintenance on d: \"quorumctl maintenance off d --group web\" first, "
+		  "and then repeat this command: the farm is half changed");
+	UNIT_TEXT(f.versions, "1000");
+	qd_draft_free(first);
+	qd_draft_free(second);
+}
+
 /* The first step of "config apply" waits for `expected`, or is refused with that reason. `shown` is taken over. */
 static void check_first_step(const char *old, const char *fresh, json_t *shown, const char *expected,
 			     bool with_trials)
@@ -331,6 +347,7 @@ static const struct unit_test TESTS[] = {
 	{"a change begins where a farm that runs after it has failed", a_failed_dependent_goes_first},
 	{"absent instances get a change when it has worked on the only one that runs",
 	 an_absent_instance_goes_last},
+	{"a maintenance that begins between two steps stops the change", a_maintenance_interrupts},
 	{"a change is tried on one instance first, until its checks have run", a_change_is_tried_on_one},
 	{"the farms of one change begin on the same node", farms_share_a_node},
 	{"a new instance gets a change before a running one", a_new_instance_goes_first},

@@ -143,19 +143,24 @@ static void a_failure_stops_a_change(void)
 	}
 }
 
+static struct qd_watch trial_of(json_t *before, int64_t trial_ms)
+{
+	return (struct qd_watch){.verb = QD_VERB_RESOURCE_SET,
+				 .name = "web@a",
+				 .before = json_incref(before),
+				 .in_place = true,
+				 .is_restarted = true,
+				 .on_probation = true,
+				 .trial_ms = trial_ms};
+}
+
 static void a_check_may_time_out(void)
 {
 	enum { TIMEOUT_S = 30 };
 	for (int failures = 0; failures <= 1; failures++) {
 		json_t *first = json_pack("[o]", instance("web@a", "online", 1, 0));
 		json_t *later = json_pack("[o]", instance("web@a", "online", 1, failures));
-		struct qd_watch w = {.verb = QD_VERB_RESOURCE_SET,
-				     .name = "web@a",
-				     .before = json_incref(first),
-				     .in_place = true,
-				     .is_restarted = true,
-				     .on_probation = true,
-				     .trial_ms = (int64_t)TIMEOUT_S * 1000};
+		struct qd_watch w = trial_of(first, (int64_t)TIMEOUT_S * 1000);
 		bool ended = false;
 		unit_case("%d failures", failures);
 		for (uint32_t i = 0; i < MINUTE_POLLS && !ended; i++)
@@ -172,13 +177,7 @@ static void a_slow_check_stops_a_trial(void)
 {
 	json_t *first = json_pack("[o]", instance("web@a", "online", 1, 0)), *later = json_deep_copy(first);
 	json_t *entry = json_array_get(json_object_get(json_array_get(later, 0), "failures"), 0);
-	struct qd_watch w = {.verb = QD_VERB_RESOURCE_SET,
-			     .name = "web@a",
-			     .before = json_incref(first),
-			     .in_place = true,
-			     .is_restarted = true,
-			     .on_probation = true,
-			     .trial_ms = 5000};
+	struct qd_watch w = trial_of(first, 5000);
 	bool ended = false;
 	UNIT_EQUAL(json_object_set_new(entry, "slow_checks", json_integer(1)), 0);
 	for (uint32_t i = 0; i < MINUTE_POLLS && !ended; i++)
