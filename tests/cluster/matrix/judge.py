@@ -10,6 +10,7 @@ import math
 
 QUESTIONS = ('once', 'served', 'spared', 'true')
 NEAR_MS = 500  # a service writes every 100 ms: it works at an instant if it has a record this near
+TICK_MS = 10  # the time of a record is from /proc/uptime, which rounds down to this
 
 # What a harm does to its node, or to the TIEBREAKER.
 GONE = 'gone'  # takes no part in the cluster
@@ -153,7 +154,8 @@ def once(run, group):
     stopped."""
     strays = harms_of(run, STRAY, group.name, run.begin, run.end)
     grace = group.check_ms + group.stop_ms
-    records = [r for r in records_of(run, group.name) if not any(h.node == r.node and h.begin <= r.at < h.begin + grace for h in strays)]
+    records = [r for r in records_of(run, group.name)
+               if not any(h.node == r.node and h.begin - TICK_MS < r.at < h.begin + grace for h in strays)]
     lives = lives_of(records)
     for number, older in enumerate(lives):
         for newer in lives[number + 1:]:

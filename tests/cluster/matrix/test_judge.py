@@ -66,6 +66,10 @@ class Once(Judged):
         self.fails(Story().works('a', 0, 100).harm('b', [STRAY, HURT], 10).works('b', 10, 24, 0))
         self.fails(Story().works('a', 0, 100).harm('b', [STRAY, HURT], 10).works('b', 10, 26, 0), 'once')
 
+    def test_a_stray_copy_writes_in_the_tick_of_its_start(self):
+        self.fails(Story().works('a', 0, 100).harm('b', [STRAY, HURT], 10.009).works('b', 10, 24, 0))
+        self.fails(Story().works('a', 0, 100).harm('b', [STRAY, HURT], 10.011).works('b', 10, 24, 0), 'once')
+
 
 class Served(Judged):
     def test_a_takeover_has_t_and_the_start(self):
