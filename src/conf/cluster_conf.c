@@ -32,27 +32,11 @@ struct cut {
 
 /* ------------------------------------------------ lines, as libyaml counts them */
 
-/* Bytes of the line break at `at`, 0: there is none. */
-static size_t break_at(const char *text, size_t len, size_t at)
-{
-	const unsigned char *p = (const unsigned char *)text + at;
-	size_t left = len - at;
-	if (p[0] == '\r')
-		return left > 1 && p[1] == '\n' ? 2 : 1;
-	if (p[0] == '\n')
-		return 1;
-	if (left > 1 && p[0] == 0xc2 && p[1] == 0x85) /* NEL */
-		return 2;
-	if (left > 2 && p[0] == 0xe2 && p[1] == 0x80 && (p[2] == 0xa8 || p[2] == 0xa9)) /* LS, PS */
-		return 3;
-	return 0;
-}
-
 static size_t count_lines(const struct qd_conf_text *t, size_t *begins)
 {
 	size_t lines = 0;
 	for (size_t at = 0, from = 0; at < t->len_bytes;) {
-		size_t skip = break_at(t->text, t->len_bytes, at);
+		size_t skip = qd_conf_yaml_break(t->text, t->len_bytes, at);
 		at += skip > 0 ? skip : 1;
 		if (skip == 0 && at < t->len_bytes)
 			continue;
@@ -79,7 +63,7 @@ static bool ends_there(const struct cut *c, size_t line, size_t column)
 	}
 	while (at < end && (text[at] == ' ' || text[at] == '\t'))
 		at++;
-	return at >= end || text[at] == '#' || break_at(text, c->whole->len_bytes, at) > 0;
+	return at >= end || text[at] == '#' || qd_conf_yaml_break(text, c->whole->len_bytes, at) > 0;
 }
 
 static bool begins_there(const struct cut *c, const yaml_mark_t *mark)

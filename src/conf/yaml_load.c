@@ -30,6 +30,23 @@ static size_t character(const unsigned char *p, size_t left, uint32_t *out)
 	return *out >= least[len] && *out <= 0x10ffff && (*out & 0xfffff800) != 0xd800 ? len : 0;
 }
 
+size_t qd_conf_yaml_break(const char *text, size_t len, size_t at)
+{
+	if (at >= len)
+		return 0;
+	const unsigned char *p = (const unsigned char *)text + at;
+	size_t left = len - at;
+	if (p[0] == '\r')
+		return left > 1 && p[1] == '\n' ? 2 : 1;
+	if (p[0] == '\n')
+		return 1;
+	if (left > 1 && p[0] == 0xc2 && p[1] == 0x85) /* NEL */
+		return 2;
+	if (left > 2 && p[0] == 0xe2 && p[1] == 0x80 && (p[2] == 0xa8 || p[2] == 0xa9)) /* LS, PS */
+		return 3;
+	return 0;
+}
+
 /* What YAML allows in a text (5.1 of its specification). */
 static bool is_allowed(uint32_t c)
 {

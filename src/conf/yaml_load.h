@@ -24,6 +24,9 @@ int qd_conf_yaml_load(struct qd_conf_tree *tree, const struct qd_conf_text *text
 int qd_conf_yaml_check(struct qd_conf_tree *tree, const struct qd_conf_text *text);
 int qd_conf_yaml_merge(struct qd_conf_tree *tree, yaml_document_t *document);
 
+/* Bytes of the line break at `at`, as libyaml has them; 0: there is none. */
+size_t qd_conf_yaml_break(const char *text, size_t len, size_t at);
+
 /* Each tag that changes what a value means is a fault (conf/faults.h). */
 void qd_conf_yaml_check_tags(struct qd_conf_tree *tree, yaml_document_t *document);
 

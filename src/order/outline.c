@@ -19,15 +19,7 @@ struct reader {
 
 size_t qd_outline_break(const struct qd_outline *o, size_t at)
 {
-	static const char *const breaks[] = {"\r\n", "\n", "\r", "\xc2\x85", "\xe2\x80\xa8", "\xe2\x80\xa9"};
-	if (at >= o->len_bytes || (o->text[at] >= ' ' && o->text[at] <= '~'))
-		return 0;
-	for (size_t i = 0; i < sizeof(breaks) / sizeof(breaks[0]); i++) {
-		const size_t len = strlen(breaks[i]);
-		if (len <= o->len_bytes - at && memcmp(o->text + at, breaks[i], len) == 0)
-			return len;
-	}
-	return 0;
+	return qd_conf_yaml_break(o->text, o->len_bytes, at);
 }
 
 static bool follows_break(const struct qd_outline *o, size_t at)

@@ -116,6 +116,11 @@ static void rewrite(void)
 		{"\xef\xbb\xbfx: ~", "\xef\xbb\xbfx: {}", "\xef\xbb\xbfx: \"~\""},
 		{"null: [null]\na: 'null'\nb: !!str ~\nc: >+\n x\nd: |\n e: ~\n", NULL, NULL},
 		{"a: ~\nb: [", NULL, NULL},
+		{"a: &x #\xc2\x85 >\n  y>", "a: &x #\xc2\x85 >-\n  y>", "a: &x #\xc2\x85 \"y>\"\n"},
+		{"a: &x #\u2028 >\n  y>", "a: &x #\u2028 >-\n  y>", "a: &x #\u2028 \"y>\"\n"},
+		{"? a: {}\nb: 1", NULL, NULL},
+		{"? a:\nb: 1", "? a: {}\nb: 1", "? a: \"\"\nb: 1"},
+		{"[a]:\n{b: []}:", "[a]: {}\n{b: []}: {}", "[a]: \"\"\n{b: []}: \"\""},
 	};
 	for (size_t i = 0; i < UNIT_COUNT(cases); i++) {
 		UNIT_TEXT(normalized(cases[i][0], QD_CONF_SUBMITTED), cases[i][cases[i][1] != NULL ? 1 : 0]);

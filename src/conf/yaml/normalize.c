@@ -84,7 +84,7 @@ static void rewrite_null(struct rewrite *r, const yaml_event_t *e, size_t start,
 static void rewrite_folded(struct rewrite *r, const yaml_event_t *e, size_t at, size_t end)
 {
 	for (bool comment = false; at < end && (comment || !is_one_of(r, at, ">")); at++)
-		comment = comment ? !is_one_of(r, at, "\r\n") : is_one_of(r, at, "#");
+		comment = comment ? qd_conf_yaml_break(r->in->text, end, at) == 0 : is_one_of(r, at, "#");
 	if (at == end || is_one_of(r, at + (is_one_of(r, at + 1, "123456789") ? 2 : 1), "+-"))
 		return;
 	if (r->source == QD_CONF_STORED) {
@@ -102,8 +102,11 @@ static bool take(struct rewrite *r, const yaml_event_t *e)
 {
 	const bool opens = e->type == YAML_MAPPING_START_EVENT || e->type == YAML_SEQUENCE_START_EVENT;
 	const enum position is = r->next[r->depth];
-	if (e->type == YAML_MAPPING_END_EVENT || e->type == YAML_SEQUENCE_END_EVENT)
+	if (e->type == YAML_MAPPING_END_EVENT || e->type == YAML_SEQUENCE_END_EVENT) {
 		r->depth--;
+		if (r->next[r->depth] == AT_VALUE) /* that was a key */
+			r->key_end = byte_of(r, e->end_mark);
+	}
 	if (!opens && e->type != YAML_SCALAR_EVENT && e->type != YAML_ALIAS_EVENT)
 		return e->type != YAML_STREAM_END_EVENT;
 	if (is != IN_LIST)
