@@ -56,6 +56,8 @@ has_no_warning() { field_is 1 '[.warnings[] | select(.code == "state-dir")] | le
   for n in 1 2 3; do tgt_wait 20 orders_are $n "$expected"; done
   grep -E 'order of uid 54321.* on alpha: handover: done' "$T/n1/log"
   run -1 grep -c $'\x1b' "$T/n1/log"
+  has_the_change() { [ "$(ctl 3 config history --json | gojq length)" = 2 ]; } # it may come after the audit log
+  tgt_wait 20 has_the_change
   run -0 ctl 3 config history
   [[ ${lines[0]} == *'uid 54321'*' on alpha: handover: done' ]]
   [[ ${lines[1]} == *'digest '*'root (uid 0'*') on beta: config apply' ]]
