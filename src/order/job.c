@@ -753,12 +753,21 @@ static bool goes_by(const struct qd_job *j, const json_t *group)
 	return is_maintenance(j) || (farm != NULL && j->rollout == QD_ROLLOUT_POSSIBLE);
 }
 
+/* The leader says that a group stops; only the report of its node says where, and that may arrive later. */
+static bool may_stop_there(const struct qd_job *j, const json_t *group)
+{
+	return j->verb == QD_VERB_MAINTENANCE_ON && concerns(j, group) &&
+	       strcmp(qd_text_at(group, "state"), "offline pending") == 0 &&
+	       json_is_null(json_object_get(group, "node")) &&
+	       json_is_null(json_object_get(group, "stops_on"));
+}
+
 /* The first group that the order has to wait for; NULL: there is none. */
 static const char *unreported(const struct qd_job *j, const json_t *groups)
 {
 	for (size_t i = 0; i < json_array_size(groups); i++) {
 		const json_t *g = json_array_get(groups, i);
-		if (qd_shown_is_unreported(g) && goes_by(j, g))
+		if ((qd_shown_is_unreported(g) && goes_by(j, g)) || may_stop_there(j, g))
 			return qd_text_at(g, "name");
 	}
 	return NULL;

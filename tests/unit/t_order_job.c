@@ -26,7 +26,9 @@ struct cluster {
 	bool is_unreported; /* it knows only of its own instance */
 	uint32_t failed;    /* a bit for each instance that does not run */
 	uint32_t starting;
-	const char *gamma; /* in /v1/status; NULL: a member of this release */
+	bool gamma_stops;     /* as the leader says, who names no node for it */
+	const char *stops_on; /* by that node's own report; NULL: it has not arrived */
+	const char *gamma;    /* in /v1/status; NULL: a member of this release */
 };
 
 static json_t *groups_of(const struct cluster *c)
@@ -42,6 +44,11 @@ static json_t *groups_of(const struct cluster *c)
 			json_pack("{s:s+,s:s,s:s,s:s?,s:o}", "name", "web@", NAMES[i], "farm", "web", "state",
 				  is_known ? state : "unknown", "node", is_known && runs ? NAMES[i] : NULL,
 				  "left_alone", c->is_unreported ? json_null() : json_false());
+		if (c->gamma_stops && i == 2)
+			UNIT_EQUAL(json_object_update_new(group, json_pack("{s:s,s:n,s:s?}", "state",
+									   "offline pending", "node",
+									   "stops_on", c->stops_on)),
+				   0);
 		UNIT_EQUAL(json_array_append_new(list, group), 0);
 	}
 	return json_pack("{s:s?,s:o}", "leader", c->is_leaderless ? NULL : "alpha", "groups", list);
@@ -177,6 +184,22 @@ static void a_maintenance_waits(void)
 	qd_job_free(&j);
 }
 
+static void a_maintenance_learns_where_a_group_stops(void)
+{
+	for (size_t i = 1; i < NODES; i++) {
+		struct qd_job j;
+		unit_case("on %s", NAMES[i]);
+		const bool stops_there = i == 2;
+		qd_job_begin(&j, QD_VERB_MAINTENANCE_ON, NAMES[i], json_object());
+		UNIT_OK(!acts(&j, (struct cluster){.gamma_stops = true}, MOMENT_MS));
+		UNIT_EQUAL(j.stage, QD_JOB_SURVEY);
+		UNIT_EQUAL(acts(&j, (struct cluster){.gamma_stops = true, .stops_on = "gamma"}, MOMENT_MS),
+			   !stops_there);
+		UNIT_EQUAL(j.stage == QD_JOB_ENDED && j.result == QD_RESULT_BUSY, stops_there);
+		qd_job_free(&j);
+	}
+}
+
 static void the_wait_ends(void)
 {
 	for (int is_leaderless = 0; is_leaderless < 2; is_leaderless++) {
@@ -216,6 +239,8 @@ static const struct unit_test TESTS[] = {
 	{"the change of a farm waits until it is known which instances run", a_change_waits},
 	{"so does its restart, which leaves none out", a_restart_waits},
 	{"so does the beginning of a maintenance", a_maintenance_waits},
+	{"... which also waits until it is known where a group stops",
+	 a_maintenance_learns_where_a_group_stops},
 	{"if that stays unknown, the order fails and changes nothing", the_wait_ends},
 	{"a farm's restart spares its last instance, unless that is named", a_restart_spares_the_last},
 	{"... and waits while the others start or stop", a_restart_waits_for_a_second_instance},
