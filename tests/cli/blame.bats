@@ -74,7 +74,7 @@ change() {
   rm "$T/sticks"
   tgt_wait 30 is 1 web 'online on alpha'
   [ "$(runs web)" = web.alpha ]
-  [ ! -e "$T/n2/state/started/web" ]
+  tgt_wait 10 test ! -e "$T/n2/state/started/web"
 }
 
 @test "what failed on all nodes for a cause outside, or was not installed, goes on by itself" {
