@@ -28,8 +28,9 @@ write_services() {
 #!/bin/bash
 exec 9>>/mnt/lock
 flock 9
-exec 8>/mnt/data
-while :; do echo "$HOSTNAME" >&8; read -rt 0.2 <> <(:); done &
+exec 3<> <(:)
+# NFS writes a file out whenever a descriptor of it is closed: the loop has no redirection inside, and starts no process.
+while :; do echo "$HOSTNAME"; read -rt 0.2 -u 3; done >/mnt/data &
 exec /usr/local/bin/beat writer
 END
   mkdir -p "$root/srv/container/usr"
@@ -80,9 +81,11 @@ has_said() { guest_exec "$1" "journalctl -o cat -u quorumd | grep -E -- '$2'"; }
 started_at() { guest_exec "$2" "journalctl -o short-unix -u quorumd | grep -m 1 'group $1: started here'" | cut -d' ' -f1; }
 seconds_between() { awk -v from="$1" -v to="$2" 'BEGIN { printf "%.1f", to - from }'; }
 is_in_time() { awk -v s="$1" -v most=$TAKEOVER_S 'BEGIN { exit !(s > 0 && s <= most) }'; }
+# The server is asked last: a line that is written between the two questions must not count.
 has_unwritten_data() {
-  [ "$(guest_exec node3 "stat -c %s /srv/share/data")" -lt \
-    "$(guest_exec node1 "awk '/^pos:/ { print \$2 }' /proc/\$(pgrep -ox writer)/fdinfo/8")" ]
+  local written
+  written=$(guest_exec node1 "awk '/^pos:/ { print \$2 }' /proc/\$(pgrep -ox writer)/fdinfo/1") &&
+    [ "$(guest_exec node3 "stat -c %s /srv/share/data")" -lt "$written" ]
 }
 
 boot
@@ -100,7 +103,7 @@ need "both run on node1" wait_until 200 both_beat_on node1
 need "node2 says that all is well" wait_until 100 guest_exec node2 "quorumctl status"
 check "the container is outside of quorumd's cgroups" guest_exec node1 "grep libpod /proc/\$(pgrep -n -f '^/bin/bash .*beat container')/cgroup"
 check "the writer has its lock" says 1 "" guest_exec node2 "flock -n /mnt/lock true"
-check "and data that the server has not" has_unwritten_data
+check "and data that the server has not" wait_until 10 has_unwritten_data
 
 cut=$EPOCHREALTIME
 link_cut node1 1
