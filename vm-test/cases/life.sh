@@ -88,12 +88,17 @@ failures_since() {
 repair_line() { ask node1 "quorumctl status | cat" | sed -n 's/^ *warning .* marked with errors; to repair it: \(.*\)\.$/\1/p' | grep .; }
 is_healthy_or_marked() { is_healthy || repair_line >/dev/null; }
 
+is_marked() {
+  must "$owner" 'dumpe2fs -h "$(findmnt -no SOURCE /srv/payroll)"'
+  guest_exec "$owner" "grep -qE '^(Filesystem state:.* with errors|FS Error count:)' /run/said"
+}
+
 # The database runs again by itself, but quorumd never repairs: a person types what status says.
+# The superblock decides whether there is a mark. Status learns of it by the first check, an interval after the mount.
 repair_if_marked() {
-  local told
-  wait_until $patience is_healthy_or_marked && told=$(repair_line) || return 1
-  find_owner
-  must "$owner" "$told -y; [ \$? -le 1 ] && quorumctl resource start payroll/files"
+  wait_until $patience is_healthy_or_marked && find_owner && is_marked || return 1
+  wait_until $patience repair_line >/dev/null || { problems+="; status does not name the repair"; return 1; }
+  must "$owner" "$(repair_line) -y; [ \$? -le 1 ] && quorumctl resource start payroll/files"
 }
 
 # mishap NAME WHO [marks]: one line with what the client has missed, the resets, and the time until the cluster was healthy again
