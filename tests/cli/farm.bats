@@ -332,6 +332,18 @@ SH
   ctl 1 config show | grep 'previous_on: \[beta, gamma\]'
 }
 
+@test "farm: a second rollback after a failed change undoes no earlier one" {
+  version broken '*'
+  ctl 1 group stop db
+  ctl 1 group start db
+  ctl 1 config show >"$T/before"
+  run -1 ctl 1 resource set web/server "script=$T/broken" --yes
+  for _ in first second; do
+    ctl 1 config rollback --yes
+    ctl 1 config show | diff - "$T/before"
+  done
+}
+
 @test "farm: a change that a maintenance forbids does not begin, and a restart spares the last instance" {
   version other
   ctl 1 maintenance on gamma --group web

@@ -157,9 +157,19 @@ static bool is_corrected_since(const struct qd_table *earlier)
 	return false;
 }
 
-/* The beginning and the end of a maintenance are no changes to undo, and all steps of a farm's change are one. */
+static bool is_half_changed(const struct qd_table *t)
+{
+	for (uint32_t i = 0; i < t->group_count; i++)
+		if (qd_table_groups(t)[i].first != qd_conf_groups_current(t, &qd_table_groups(t)[i])->first)
+			return true;
+	return false;
+}
+
+/* The beginning and the end of a maintenance are no changes to undo, and all steps of a farm's change are one. If these
+ * end where they began, that is the last change, and there is nothing to undo. */
 static int open_previous(const json_t *history, struct qd_edit *earlier)
 {
+	bool has_rolled = false;
 	for (size_t steps = 1;; steps++) {
 		const char *digest = qd_edit_find_previous(history, &edit, steps);
 		const int status =
@@ -170,8 +180,10 @@ static int open_previous(const json_t *history, struct qd_edit *earlier)
 		const uint32_t count = qd_cluster_conf_compare(
 			&(struct qd_conf_full){&earlier->conf, earlier->groups},
 			&(struct qd_conf_full){&edit.conf, edit.groups}, note_distance, &d);
-		if (!d.is_mid_rollout && (count > d.maintenances || (count == 0 && steps == 1)))
+		const bool is_undone = has_rolled && !is_half_changed(edit.groups);
+		if (!d.is_mid_rollout && (count > d.maintenances || (count == 0 && steps == 1) || is_undone))
 			return 0;
+		has_rolled = has_rolled || d.is_mid_rollout;
 		qd_edit_close(earlier);
 	}
 }
