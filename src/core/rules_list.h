@@ -418,6 +418,9 @@
 	X(FARM_CHECKS_PROMPT, "G.28", "a change goes on although a check of its first instance is slow")     \
 	X(FARM_RESTART_TRIED, "G.28", "a change goes on before its first instance has been checked")         \
 	X(FARM_PROVEN, "G.28", "a repeated change does not wait for the instances that have it")             \
+	X(FARM_PROVEN_AGAIN, "G.28", "a change takes the step of its repeat for its own")                    \
+	X(FARM_TRIAL_WHOLE, "G.28", "a trial counts the time before another restart")                        \
+	X(ORDER_HELD, "G.28", "a stop succeeds although a maintenance keeps its group running")              \
 	X(FARM_FRAILEST_FIRST, "G.28", "a change begins beside the only sound instance of a dependent")      \
 	X(FARM_ABSENT_LAST, "G.28", "absent instances get a change that has worked nowhere")                 \
 	X(FARM_ONE_ORDER, "G.28", "two orders advance the change of one farm")                               \

@@ -20,6 +20,7 @@ struct qd_draft {
 
 	bool rolls;		 /* farms change instance by instance; `shown` tells which instances run */
 	const json_t *continued; /* `rolling` of the step before, in place of the verb's edit; or NULL */
+	bool is_interleaved; /* other changes have followed that step: they may have undone and repeated it */
 
 	struct qd_conf conf; /* in force */
 	struct qd_table *groups;

@@ -296,11 +296,12 @@ static uint64_t ailing(const struct survey *s)
 	return s->down == 0 && s->retrying != 0 ? qd_set_of(qd_set_first(s->retrying)) : s->down;
 }
 
-/* An earlier order has given them the change, and this one has not seen them work. */
+/* Another order may have given them the change, and this one has not seen them work since. */
 static uint64_t unproven(const struct qd_draft *d, const struct survey *s)
 {
 	const bool has_more = ((s->running | s->absent) & ~ailing(s)) != 0;
-	return QD_RULE(FARM_PROVEN) && d->continued == NULL && has_more ? s->done : 0;
+	const bool is_own = d->continued != NULL && !(d->is_interleaved && QD_RULE(FARM_PROVEN_AGAIN));
+	return QD_RULE(FARM_PROVEN) && !is_own && has_more ? s->done : 0;
 }
 
 /* What the farms of a step have in common, because one may run after another. */

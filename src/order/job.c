@@ -50,6 +50,12 @@ static const char *node_of(const struct qd_job *j)
 	return j->draft->conf.nodes[j->draft->node].name;
 }
 
+/* Of the configuration that the draft is made of. */
+static json_int_t version_of(const struct qd_job *j)
+{
+	return json_integer_value(json_object_get(json_object_get(j->config, "configuration"), "version"));
+}
+
 /* ------------------------------------------------ the end */
 
 static json_t *clean(const char *text)
@@ -484,6 +490,7 @@ static void follow_draft(struct qd_job *j)
 	json_decref(j->instances);
 	j->rolling = json_incref(j->draft->rolling);
 	j->instances = json_incref(j->draft->awaited);
+	j->step_version = j->draft->changed ? version_of(j) + 1 : 0;
 	roll_on(j);
 }
 
@@ -563,6 +570,7 @@ static bool make_draft(struct qd_job *j)
 	d->at_once = is_at_once(j);
 	d->rolls = j->rollout == QD_ROLLOUT_POSSIBLE;
 	d->continued = j->rolling;
+	d->is_interleaved = j->step_version != 0 && j->step_version != version_of(j);
 	if (qd_draft_make(d, qd_text_at(j->config, "text"), json_string_length(text)))
 		return true;
 	j->is_on_record = false;

@@ -62,6 +62,8 @@ struct qd_job {
 	json_t *passed; /* instances that have been restarted, and their dependents, as they were shown then */
 	json_t *rolling;     /* farms whose rollout goes on after those instances; NULL: none has begun */
 	json_t *differences; /* of the whole change, of which a rollout makes several */
+	json_int_t
+		step_version; /* of the configuration that its last step has made; 0: that step only waits */
 	enum qd_job_rollout rollout;
 	json_t *lines;
 	struct qd_watch watch;

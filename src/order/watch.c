@@ -206,21 +206,26 @@ static bool is_thwarted(struct qd_watch *w, const json_t *group)
 	return json_array_size(w->complaints) > 0;
 }
 
-/* As after a reboot in maintenance, or a restart that it has interrupted: no start would ever be seen. */
-static bool stays_down(const struct qd_watch *w, const json_t *group)
+/* A maintenance keeps it from what was ordered. It may have overtaken the order, or have outlasted a reboot. */
+static bool is_held(const struct qd_watch *w, const json_t *group)
 {
-	return w->verb == QD_VERB_GROUP_START && is(group, "left_alone") &&
-	       (has_text(group, "state", "offline pending") ||
-		(has_text(group, "state", "online pending") && !is_starting(group)));
+	if (!is(group, "left_alone") || !QD_RULE(ORDER_HELD))
+		return false;
+	if (w->verb == QD_VERB_GROUP_STOP)
+		return !has_text(group, "state", "offline") && !qd_shown_has_failed(group);
+	return has_text(group, "state", "offline pending") ||
+	       (has_text(group, "state", "online pending") && !is_starting(group));
 }
 
 static void report(struct qd_watch *w, const json_t *group)
 {
-	if (stays_down(w, group)) {
+	if (is_held(w, group)) {
 		const char *node = qd_text_at(group, "maintenance");
-		add(w->complaints, json_sprintf("%s is in maintenance on %s, and does not start until "
+		add(w->complaints, json_sprintf("%s is in maintenance on %s, and does not %s until "
 						"\"quorumctl maintenance off %s --group %s\"",
-						qd_text_at(group, "name"), node, node, qd_shown_key(group)));
+						qd_text_at(group, "name"), node,
+						w->verb == QD_VERB_GROUP_STOP ? "stop" : "start", node,
+						qd_shown_key(group)));
 		return;
 	}
 	if (is_contrary(w, group)) {
@@ -267,13 +272,16 @@ static bool take_groups(struct qd_watch *w, const json_t *named, const json_t *l
 		const bool overtaken = w->agreed && is_contrary(w, g);
 		w->agreed = w->agreed ||
 			    has_text(g, "wanted", w->verb == QD_VERB_GROUP_STOP ? "offline" : "online");
-		settled = settled && (overtaken || (heard && (stays_down(w, g) || !is_pending(w, g))));
+		settled = settled && (overtaken || (heard && (is_held(w, g) || !is_pending(w, g))));
 		if (heard && !overtaken && is(g, "pending"))
 			(void)report_change(w, qd_text_at(g, "name"), state_of(g, qd_text_at(g, "why")));
 		note_progress(w, g);
 	}
-	if (!settled && ++w->idle_polls < GROUP_IDLE_POLLS)
+	if (!settled && ++w->idle_polls < GROUP_IDLE_POLLS) {
+		if (qd_shown_is_changing(json_array_get(named, 0)) && QD_RULE(FARM_TRIAL_WHOLE))
+			w->probation_polls = 0; /* another order has restarted it */
 		return false;
+	}
 	if (w->on_probation && w->probation_polls++ < probation_polls(w, json_array_get(named, 0)))
 		return false;
 	for (size_t i = 0; i < json_array_size(named); i++) {

@@ -120,6 +120,26 @@ hold_stops() {
   [ "$(grep -c 'cluster stop: another order came in between' "$T/stop")" = 5 ]
 }
 
+@test "a stop that a maintenance overtakes fails, and no quorumd stops" {
+  ctl 3 config show | sed '/^  mail:/s/}/, after: db}/' | ctl 3 config apply - --yes
+  hold_stops
+  ctl 3 group stop db >"$T/stop" 2>&1 3>&- &
+  stop=$!
+  tgt_wait 30 eval 'ctl 3 group list mail | grep "offline pending"'
+  ctl 1 maintenance on --group db
+  rm "$T/busy"
+  ended=0
+  wait "$stop" || ended=$?
+  [ "$ended" = 1 ]
+  grep 'db is in maintenance on alpha, and does not stop until' "$T/stop"
+  run -1 ctl 3 cluster stop --yes
+  [[ $output == *'db is in maintenance on alpha'* && $output != *'quorumd stops'* ]]
+  [ "$(runs db)" = db.alpha ]
+  ctl 1 maintenance off --group db
+  ctl 3 group stop db
+  [ "$(runs db)" = '' ]
+}
+
 @test "maintenance on --all changes nothing while a group stops, also on a node that runs no other" {
   ctl 3 group move mail --to gamma
   hold_stops

@@ -29,6 +29,8 @@ struct cluster {
 	bool gamma_stops;     /* as the leader says, who names no node for it */
 	const char *stops_on; /* by that node's own report; NULL: it has not arrived */
 	const char *gamma;    /* in /v1/status; NULL: a member of this release */
+	const char *text;     /* in force; NULL: TEXT */
+	int version;
 };
 
 static json_t *groups_of(const struct cluster *c)
@@ -44,6 +46,9 @@ static json_t *groups_of(const struct cluster *c)
 			json_pack("{s:s+,s:s,s:s,s:s?,s:o}", "name", "web@", NAMES[i], "farm", "web", "state",
 				  is_known ? state : "unknown", "node", is_known && runs ? NAMES[i] : NULL,
 				  "left_alone", c->is_unreported ? json_null() : json_false());
+		UNIT_EQUAL(json_object_update_new(group,
+						  json_pack("{s:b,s:i}", "good", runs, "token", c->version)),
+			   0);
 		if (c->gamma_stops && i == 2)
 			UNIT_EQUAL(json_object_update_new(group, json_pack("{s:s,s:n,s:s?}", "state",
 									   "offline pending", "node",
@@ -60,7 +65,8 @@ static json_t *answer(const struct cluster *c, const char *path)
 	if (strcmp(path, "/v1/groups") == 0)
 		return groups_of(c);
 	if (strcmp(path, "/v1/config") == 0)
-		return json_pack("{s:s,s:s,s:{}}", "text", TEXT, "digest", "00", "configuration");
+		return json_pack("{s:s,s:s,s:{s:i}}", "text", c->text != NULL ? c->text : TEXT, "digest",
+				 "00", "configuration", "version", c->version);
 	UNIT_TEXT(path, "/v1/status");
 	return json_pack("{s:[o,o,o]}", "nodes", json_loads(CURRENT, 0, NULL), json_loads(CURRENT, 0, NULL),
 			 json_loads(c->gamma != NULL ? c->gamma : CURRENT, 0, NULL));
@@ -103,6 +109,33 @@ static void a_change_waits(void)
 	outlast_view_change(&j);
 	UNIT_OK(writes(&j, "previous_on: [beta, gamma]"));
 	qd_job_free(&j);
+}
+
+/* How long after the first step the second one comes, if that many changes have ended in the same text. */
+static int64_t second_step_ms(int changes)
+{
+	struct qd_job j;
+	json_t *done = json_pack("{s:b}", "done", true);
+	begin_change(&j);
+	UNIT_OK(acts(&j, (struct cluster){0}, MOMENT_MS));
+	json_t *step = json_incref(j.request);
+	const struct qd_mono begun = j.now;
+	qd_job_take(&j, done, j.now);
+	UNIT_OK(acts(&j, (struct cluster){.text = qd_text_at(step, "text"), .version = changes}, LONG_MS));
+	UNIT_OK(writes(&j, "previous_on: [gamma]"));
+	const int64_t ms = qd_span_to_ms(qd_mono_sub(j.now, begun));
+	qd_job_free(&j);
+	json_decref(step);
+	json_decref(done);
+	return ms;
+}
+
+/* Its own step, a rollback, and the first step of a repeat, which is about to restart the instance. */
+static void a_change_tries_a_step_again(void)
+{
+	const int64_t trial_ms = second_step_ms(1);
+	UNIT_OK(trial_ms > 0);
+	UNIT_OK(second_step_ms(3) >= 2 * trial_ms);
 }
 
 static void a_restart_waits(void)
@@ -242,6 +275,7 @@ static const struct unit_test TESTS[] = {
 	{"... which also waits until it is known where a group stops",
 	 a_maintenance_learns_where_a_group_stops},
 	{"if that stays unknown, the order fails and changes nothing", the_wait_ends},
+	{"after other changes, the last step of a farm's change is tried again", a_change_tries_a_step_again},
 	{"a farm's restart spares its last instance, unless that is named", a_restart_spares_the_last},
 	{"... and waits while the others start or stop", a_restart_waits_for_a_second_instance},
 	{"both hold for a farm that runs after it", a_restart_spares_a_dependent},

@@ -55,16 +55,35 @@ static void a_drain_ends(void)
 	qd_watch_free(&w);
 }
 
-static void a_maintenance_holds_a_start(void)
+static void a_maintenance_holds_an_order(void)
 {
-	struct qd_watch w = {.verb = QD_VERB_GROUP_START, .name = "db"};
-	json_t *groups = json_pack("[{s:s,s:s,s:s,s:s,s:b,s:b,s:[{s:s}]}]", "name", "db", "state",
-				   "online pending", "maintenance", "alpha", "wanted", "online", "pending",
-				   true, "left_alone", true, "resources", "state", "offline");
-	UNIT_OK(qd_watch_take(&w, groups));
-	UNIT_EQUAL(w.result, QD_RESULT_FAILED);
-	json_decref(groups);
-	qd_watch_free(&w);
+	static const struct {
+		const char *state;
+		enum qd_verb verb;
+		enum qd_result result;
+	} cases[] = {
+		{"online pending", QD_VERB_GROUP_START, QD_RESULT_FAILED},
+		{"online pending", QD_VERB_RESOURCE_SET, QD_RESULT_FAILED},
+		{"offline pending", QD_VERB_NONE, QD_RESULT_FAILED},
+		{"online", QD_VERB_GROUP_START, QD_RESULT_DONE},
+		{"online", QD_VERB_GROUP_STOP, QD_RESULT_FAILED},
+		{"partial online", QD_VERB_GROUP_STOP, QD_RESULT_FAILED},
+		{"offline pending", QD_VERB_GROUP_STOP, QD_RESULT_FAILED},
+		{"offline", QD_VERB_GROUP_STOP, QD_RESULT_DONE},
+	};
+	for (size_t i = 0; i < UNIT_COUNT(cases); i++) {
+		struct qd_watch w = {.verb = cases[i].verb, .name = "db"};
+		const bool is_pending = strstr(cases[i].state, "pending") != NULL;
+		json_t *groups = json_pack("[{s:s,s:s,s:s,s:s,s:b,s:b,s:b}]", "name", "db", "state",
+					   cases[i].state, "maintenance", "alpha", "wanted",
+					   w.verb == QD_VERB_GROUP_STOP ? "offline" : "online", "pending",
+					   is_pending, "good", !is_pending, "left_alone", true);
+		unit_case("verb %d, %s", (int)w.verb, cases[i].state);
+		UNIT_OK(qd_watch_take(&w, groups));
+		UNIT_EQUAL(w.result, cases[i].result);
+		json_decref(groups);
+		qd_watch_free(&w);
+	}
 }
 
 static json_t *web_on(const char *node, int token)
@@ -190,14 +209,35 @@ static void a_slow_check_stops_a_trial(void)
 	json_decref(later);
 }
 
+static void a_restart_renews_a_trial(void)
+{
+	enum { TRIAL_S = 5 };
+	json_t *online = json_pack("[o]", instance("web@a", "online", 1, 0));
+	json_t *starting = json_pack("[o]", instance("web@a", "online pending", 1, 0));
+	struct qd_watch w = trial_of(online, (int64_t)TRIAL_S * 1000);
+	uint32_t polls = 0;
+	UNIT_EQUAL(json_object_set(json_array_get(starting, 0), "pending", json_true()), 0);
+	for (uint32_t i = 0; i < TRIAL_S * SECOND_POLLS; i++)
+		UNIT_OK(!qd_watch_take(&w, online));
+	UNIT_OK(!qd_watch_take(&w, starting));
+	while (polls < MINUTE_POLLS && !qd_watch_take(&w, online))
+		polls++;
+	UNIT_EQUAL(polls, (TRIAL_S + 2) * SECOND_POLLS);
+	UNIT_EQUAL(w.result, QD_RESULT_DONE);
+	qd_watch_free(&w);
+	json_decref(online);
+	json_decref(starting);
+}
+
 static const struct unit_test TESTS[] = {
+	{"a trial begins again when another order restarts its instance", a_restart_renews_a_trial},
 	{"a check that is only slow stops a trial", a_slow_check_stops_a_trial},
 	{"the trial of a new check outlasts its timeout", a_check_may_time_out},
 	{"a failure stops the change of a farm, even if a restart has mended it", a_failure_stops_a_change},
 	{"a move that ends elsewhere without a failure points to other orders", a_move_is_overtaken},
 	{"a drain waits for a long start, and a minute for a group in which nothing starts", a_drain_ends},
 	{"an order ends with the reason after a minute in which a resource only waits", a_wait_ends_it},
-	{"a start that a maintenance holds fails at once", a_maintenance_holds_a_start},
+	{"an order that a maintenance holds fails at once", a_maintenance_holds_an_order},
 	{"a start may take as long as it needs, also after a wait", a_long_start_does_not},
 };
 
