@@ -277,6 +277,37 @@ END
   import 1 's/class="ocf" provider="heartbeat" type="Dummy"/class="systemd" type="srv.mount"/' 'files: it attaches or mounts storage'
 }
 
+@test "a ping inherits the parameters of its group and its clone" {
+  cib "<clone id='pings'>$(pairs instance host_list=10.0.0.9 multiplier=1000 name=net)<group id='g'>
+    <primitive id='ping' class='ocf' provider='pacemaker' type='ping'/></group></clone>$(dummy db)" \
+    "<rsc_location rsc='db'><rule score='-INFINITY'><expression attribute='net' operation='lt' value='1000'/></rule></rsc_location>"
+  import 1
+  has 'check_ping: ["10.0.0.9"]'
+  run -1 has 'wanted: offline'
+  import 1 "s|<group id='g'>|&$(pairs instance host_list=10.0.0.8 dampen=60s)|" 'primitive ping: dampen is not imported'
+  has 'check_ping: ["10.0.0.8"]'
+  import 1 "s|type='ping'/>|type='ping'>$(pairs instance host_list=10.0.0.7)</primitive>|"
+  has 'check_ping: ["10.0.0.7"]'
+}
+
+@test "storage and fence agents inherit the parameters of their groups and clones" {
+  storage_of_a_node
+  files=$(dummy files | sed s/Dummy/Filesystem/)
+  cib "<group id='g'>$(pairs instance device=UUID=u1)$files</group>"
+  import 1 '' 'less fenced: primitive files: its disks are not known'
+  import 0 "$HERE"
+  has_disks 62
+  cib "<clone id='all'>$(pairs instance fstype=gfs2)<group id='g'>$files</group></clone>"
+  import 78 '' 'quorumd supports no cluster file systems'
+  cib "<clone id='all'>$(pairs instance raw=/dev/sdz)<group id='g'>$(pairs instance log=/dev/sdy)$(dummy db)</group></clone>"
+  import 1 '' 'less fenced: primitive db: raw names a device'
+  grep 'less fenced: primitive db: log names a device' findings
+  cib "<clone id='all'>$(pairs instance devices=/dev/disk/by-id/wwn-0x63)<primitive id='scsi' class='stonith' type='fence_scsi'/></clone>
+    $(dummy files "$(pairs instance device=/dev/disk/by-id/wwn-0x63)" | sed s/Dummy/Filesystem/)"
+  import 0
+  has 'device: "/dev/disk/by-id/wwn-0x63" files:'
+}
+
 @test "a fence device by a name that can change at a boot is refused" {
   for device in sdb vdb xvdb nvme0n1 dm-3; do
     cib "<primitive id='scsi' class='stonith' type='fence_scsi'>$(pairs instance devices=/dev/$device)</primitive>"

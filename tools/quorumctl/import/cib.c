@@ -171,8 +171,9 @@ const char *qd_cib_agent(const struct qd_cib_resource *r, const char *attribute)
 const char *qd_cib_parameter(struct qd_cib *c, const struct qd_cib_resource *r, const char *name,
 			     const char *fallback)
 {
-	fallback = qd_cib_value(c, r->template, "instance_attributes", name, fallback);
-	return qd_cib_value(c, r->xml, "instance_attributes", name, fallback);
+	for (size_t i = QD_COUNT(r->sources); i-- > 0;)
+		fallback = qd_cib_value(c, r->sources[i], "instance_attributes", name, fallback);
+	return fallback;
 }
 
 const char *qd_cib_inherited(struct qd_cib *c, const struct qd_cib_resource *r, const char *name,

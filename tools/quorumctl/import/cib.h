@@ -14,6 +14,7 @@ enum {
 	QD_CIB_INFINITY = 1000000, /* Pacemaker's highest score */
 	QD_CIB_PINGS_MAX = 8,	   /* hosts of check_ping */
 	QD_CIB_RINGS_MAX = 8,	   /* links of corosync */
+	QD_CIB_SOURCES_MAX = 4,	   /* a primitive, its template, its group and its clone */
 	QD_CIB_DISKS_BYTES = 4096, /* half of what a parameter may have */
 };
 
@@ -35,6 +36,8 @@ struct qd_cib_node {
 struct qd_cib_resource {
 	struct qd_xml *xml;
 	struct qd_xml *template;
+	struct qd_xml
+		*sources[QD_CIB_SOURCES_MAX]; /* of its parameters, the strongest first; any may be NULL */
 	uint32_t group;
 	bool stopped;
 	bool fenced; /* it names a device of a fence agent */
@@ -97,8 +100,9 @@ const char *qd_cib_value(struct qd_cib *c, struct qd_xml *e, const char *sets, c
 			 const char *fallback);
 const char *qd_cib_meta(struct qd_cib *c, struct qd_xml *e, const char *name, const char *fallback);
 const char *qd_cib_property(struct qd_cib *c, const char *name, const char *fallback);
-/* These two also look in the template. */
+/* It also looks in the template. */
 const char *qd_cib_agent(const struct qd_cib_resource *r, const char *attribute);
+/* An instance attribute of the resource, its template or its parents. */
 const char *qd_cib_parameter(struct qd_cib *c, const struct qd_cib_resource *r, const char *name,
 			     const char *fallback);
 /* A meta attribute of the resource, its template, its parents or the defaults. */

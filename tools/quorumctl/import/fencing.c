@@ -333,8 +333,8 @@ void qd_cib_read_fencing(struct qd_cib *c)
 		report_attached(c, r);
 		if (qd_cib_is_disk(r) || !qd_cib_is_among(qd_cib_agent(r, "class"), "ocf"))
 			continue;
-		report_other_devices(c, r, r->xml);
-		report_other_devices(c, r, r->template);
+		for (size_t i = 0; i < QD_COUNT(r->sources); i++)
+			report_other_devices(c, r, r->sources[i]);
 	}
 	const char *timeout = qd_cib_property(c, "fencing-watchdog-timeout",
 					      qd_cib_property(c, "stonith-watchdog-timeout", "0"));

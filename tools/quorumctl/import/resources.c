@@ -6,13 +6,23 @@
 
 #include <string.h>
 
+/* The group or clone that `e` is in; NULL: there is none. */
+static struct qd_xml *collective_of(const struct qd_xml *e)
+{
+	return e != NULL && e->parent != NULL && qd_cib_is_among(e->parent->name, "group clone master")
+		       ? e->parent
+		       : NULL;
+}
+
 struct qd_cib_resource qd_cib_primitive(struct qd_cib *c, struct qd_xml *e)
 {
 	const char *id = qd_xml_get(e, "template", NULL);
 	struct qd_xml *template = id != NULL ? qd_xml_find(&c->document, id) : NULL;
 	if (id != NULL && !qd_xml_is(template, "template"))
 		qd_cib_report(c, QD_CIB_REFUSED, e, "expected the id of a template, found \"%s\"", id);
-	return (struct qd_cib_resource){.xml = e, .template = template};
+	struct qd_xml *parent = collective_of(e);
+	return (struct qd_cib_resource){
+		.xml = e, .template = template, .sources = {e, template, parent, collective_of(parent)}};
 }
 
 bool qd_cib_is_ping(const struct qd_cib_resource *r)

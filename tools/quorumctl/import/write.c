@@ -235,12 +235,10 @@ static void write_reactions(struct qd_cib *c, struct qd_yaml *y, bool stops, boo
 static void write_parameter(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib_resource *r,
 			    struct qd_xml *pair, json_t *written)
 {
-	const struct qd_cib_group *g = &c->groups[r->group];
 	const char *name = qd_xml_get(pair, "name", qd_xml_get(qd_cib_resolve(c, pair), "name", ""));
 	if (json_object_get(written, name) != NULL || json_object_size(written) > QD_PARAMETERS_MAX)
 		return;
-	const char *value = qd_cib_value(c, g->xml, "instance_attributes", name, NULL);
-	value = qd_cib_parameter(c, r, name, qd_cib_value(c, g->inner, "instance_attributes", name, value));
+	const char *value = qd_cib_parameter(c, r, name, NULL);
 	/* That agent gets the name from quorumd, and refuses the parameter. */
 	if (value == NULL || (qd_cib_is_disk(r) && strcmp(name, "cluster") == 0))
 		return;
@@ -268,11 +266,9 @@ static void write_agent(struct qd_cib *c, struct qd_yaml *y, const struct qd_cib
 		qd_yaml_add(y, INDENT "on_quorum_loss: suspend\n");
 	if (ocf && !qd_cib_is_among(qd_cib_agent(r, "provider"), "quorumd"))
 		write_text(y, INDENT "ocf_instance: ", qd_xml_get(r->xml, "id", ""), "\n");
-	struct qd_xml *const sources[] = {r->xml, r->template, c->groups[r->group].inner,
-					  c->groups[r->group].xml};
 	json_t *written = json_object();
-	for (size_t i = 0; ocf && i < QD_COUNT(sources); i++) {
-		QD_XML_EACH (entry, sources[i], "instance_attributes") {
+	for (size_t i = 0; ocf && i < QD_COUNT(r->sources); i++) {
+		QD_XML_EACH (entry, r->sources[i], "instance_attributes") {
 			struct qd_xml *set = qd_cib_resolve(c, entry);
 			QD_XML_EACH (pair, set, "nvpair")
 				write_parameter(c, y, r, pair, written);

@@ -37,6 +37,7 @@ static const char *append(struct reader *r, const char *name, const char **attri
 	struct qd_xml *e = &d->elements[d->count];
 	*e = (struct qd_xml){.name = (char *)(list + count + 1),
 			     .attributes = list,
+			     .parent = r->depth > 0 ? &d->elements[r->open[r->depth - 1]] : NULL,
 			     .line = (uint32_t)QD_XML_LINE_NUMBER(r->parser)};
 	char *to = mempcpy(e->name, name, strlen(name) + 1);
 	for (size_t i = 0; i < count; i++) {

@@ -18,7 +18,8 @@ enum {
 /* An element. Its descendants follow it in memory. */
 struct qd_xml {
 	char *name;
-	char **attributes; /* name, value, ..., NULL; one allocation with all texts */
+	char **attributes;     /* name, value, ..., NULL; one allocation with all texts */
+	struct qd_xml *parent; /* NULL: it is the root */
 	uint64_t attributes_read;
 	bool read;
 	uint32_t line;
