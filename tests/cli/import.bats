@@ -102,6 +102,62 @@ cib() {
   import 1 "$ping; s|<resource_ref id=\"cache\"/>|<resource_ref id='pings'/>|" 'pings becomes a check on every node'
 }
 
+# rule SCORE OPERATION VALUE [NODE]: a location of db that tests pingd
+rule() {
+  printf '<rsc_location rsc="db"><rule score="%s">' "$1"
+  [ -z "${4-}" ] || printf '<expression attribute="#uname" operation="eq" value="%s"/>' "$4"
+  printf '<expression attribute="pingd" operation="%s" value="%s"/></rule></rsc_location>' "$2" "$3"
+}
+
+# pinged HOSTS CONSTRAINTS [RESOURCES]
+pinged() {
+  cib "<clone id='pings'><primitive id='ping' class='ocf' provider='pacemaker' type='ping'>$(pairs instance "host_list=$1")
+    </primitive></clone>$(dummy db)${3-}" "$2"
+}
+
+@test "a preference for more answers adds no host to the check" {
+  for rules in "$(rule -INFINITY lt 1)$(rule 10 gte 2)" "$(rule 10 gte 2)$(rule -INFINITY lt 1)"; do
+    pinged '10.0.0.7 10.0.0.8' "$rules"
+    import 1
+    has 'check_ping: ["10.0.0.7"]'
+    grep 'primitive db: its preference for nodes with more pings answered is left out' findings
+    run -1 grep 'preference becomes a check' findings
+  done
+  pinged '10.0.0.7 10.0.0.8' "$(rule 10 gte 1)$(rule -INFINITY lt 2)$(rule -INFINITY lt 1)"
+  import 1
+  has 'check_ping: ["10.0.0.7", "10.0.0.8"]'
+  pinged '10.0.0.7 10.0.0.8' "$(rule 10 gte 2)$(rule 10 gte 1)"
+  import 1 '' 'primitive db: its preference becomes a check'
+  has 'check_ping: ["10.0.0.7"]'
+}
+
+@test "an owner that a ping rule spares is named" {
+  pinged 10.0.0.7 "$(rule -INFINITY lt 1 a)"
+  import 1 '' 'primitive db: check_ping is the same on every node: on b it needs 1 of the hosts, where the rules need 0'
+  [ "$(grep -c 'on every node' findings)" = 2 ]
+  pinged '10.0.0.7 10.0.0.8' "$(rule -INFINITY lt 1)$(rule -INFINITY lt 2 a)"
+  import 1 '' 'on c it needs 2 of the hosts, where the rules need 1'
+  pinged 10.0.0.7 "$(rule 10 gte 1 a)"
+  import 1 '' 'on b it needs 1 of the hosts, where the rules need 0'
+  pinged 10.0.0.7 "$(rule -INFINITY lt 1 a)$(rule -INFINITY lt 1 b)<rsc_location rsc='db' node='c' score='-INFINITY'/>"
+  import 1
+  run -1 grep 'on every node' findings
+}
+
+@test "a ping rule that no check can stand for is refused" {
+  for rules in "$(rule -INFINITY eq 1)" "$(rule 10 eq 9)" "$(rule -INFINITY ne 2)" "$(rule 10 lt 1)"; do
+    pinged "$(echo 10.0.0.{1..10})" "$rules"
+    import 78 '' 'refused: rule: it prefers a node with fewer pings answered'
+  done
+  pinged "$(echo 10.0.0.{1..64})" "$(rule -INFINITY lt 1)"
+  import 1
+  import 78 's/10.0.0.64/& 10.0.0.65/' 'primitive ping: host_list: expected at most 64 hosts, found more'
+  pinged 10.0.0.7 "$(rule -INFINITY lt 1)" \
+    "<primitive id='san' class='ocf' provider='pacemaker' type='ping'>$(pairs instance name=san host_list=10.0.1.7)</primitive>"
+  import 78 's|"-INFINITY">|"-INFINITY" boolean-op="or"><expression attribute="san" operation="lt" value="1"/>|' \
+    'its rule tests two ping resources'
+}
+
 @test "nothing starts that Pacemaker keeps stopped, and a doubt about that is named" {
   stopped=$(pairs meta target-role=Stopped)
   cib "<group id='g'>$(pairs meta ordered=false)$(dummy one)$(dummy files "$stopped")$(dummy db)</group>"

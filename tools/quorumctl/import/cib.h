@@ -13,6 +13,7 @@
 enum {
 	QD_CIB_INFINITY = 1000000, /* Pacemaker's highest score */
 	QD_CIB_PINGS_MAX = 8,	   /* hosts of check_ping */
+	QD_CIB_HOSTS_MAX = 64,	   /* of a ping; its rules are evaluated for each number of them */
 	QD_CIB_RINGS_MAX = 8,	   /* links of corosync */
 	QD_CIB_SOURCES_MAX = 4,	   /* a primitive, its template, its group and its clone */
 	QD_CIB_DISKS_BYTES = 4096, /* half of what a parameter may have */
@@ -52,6 +53,8 @@ struct qd_cib_group {
 	uint32_t home;	       /* the group that it is written in: itself, or one that it has joined */
 	struct qd_xml *ping;   /* the primitive whose attribute a rule of it tests; NULL: none */
 	uint32_t pings;	       /* how many of its hosts must answer */
+	/* By node, the answers that lift all its bans, and those that earn its first preference; 0: it has none. */
+	uint8_t pings_required[QD_NODES_MAX + 1], pings_preferred[QD_NODES_MAX + 1];
 	bool farm, ordered, stopped, failback;
 	int32_t priority, stickiness;
 	int32_t scores[QD_NODES_MAX + 1];
@@ -78,6 +81,7 @@ struct qd_cib {
 	bool holds[QD_XML_ELEMENTS_MAX]; /* of the parts of the rule that is being evaluated */
 	uint32_t answering;		 /* how many hosts of a ping it is evaluated for */
 	struct qd_xml *ping;		 /* that it has tested; NULL: none */
+	uint32_t ping_hosts;		 /* how many that one has */
 	char ping_value[24];
 };
 

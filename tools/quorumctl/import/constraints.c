@@ -100,41 +100,52 @@ static int32_t score_with(struct qd_cib *c, struct qd_xml *rule, uint32_t node, 
 	return qd_cib_rule_score(c, rule, node, &score) ? score : 0;
 }
 
+/* The fewest answers with which the rule adds more than with none; 0: it never does, or is refused. */
+static uint8_t least_answers(struct qd_cib *c, struct qd_xml *rule, uint32_t node)
+{
+	int32_t before = score_with(c, rule, node, 0);
+	uint8_t least = 0;
+	for (uint32_t answering = 1; answering <= c->ping_hosts; answering++) {
+		const int32_t score = score_with(c, rule, node, answering);
+		if (score < before) {
+			qd_cib_report(c, QD_CIB_REFUSED, rule, "it prefers a node with fewer pings answered");
+			return 0;
+		}
+		if (score > before && least == 0)
+			least = (uint8_t)answering;
+		before = score;
+	}
+	return least < QD_CIB_PINGS_MAX ? least : QD_CIB_PINGS_MAX;
+}
+
 /* The scores are those with all pings answered. A rule that says less without them becomes a check. */
 static void read_rule(struct qd_cib *c, const struct operand *o, struct qd_xml *rule, uint32_t node)
 {
 	int32_t score = 0;
 	c->ping = NULL;
 	c->answering = UINT32_MAX;
-	const bool holds = qd_cib_rule_score(c, rule, node, &score);
-	if (holds)
+	if (qd_cib_rule_score(c, rule, node, &score))
 		add_score(c, o, node, score);
-	score = holds ? score : 0;
-	if (c->ping == NULL)
+	const uint8_t least = c->ping != NULL ? least_answers(c, rule, node) : 0;
+	if (least == 0)
 		return;
-	const int32_t with_none = score_with(c, rule, node, 0);
-	uint32_t least = 1;
-	while (least < QD_CIB_PINGS_MAX && with_none < score && score_with(c, rule, node, least) == with_none)
-		least++;
-	if (with_none > score)
-		qd_cib_report(c, QD_CIB_REFUSED, rule, "it prefers a node whose pings are not answered");
-	else if (with_none < score && with_none != -QD_CIB_INFINITY)
-		qd_cib_report(
-			c, QD_CIB_DIFFERS, rule,
-			"its preference becomes a check: the group stops while no node's pings are answered");
-	else if (with_none < score)
+	const bool bans = score_with(c, rule, node, 0) == -QD_CIB_INFINITY;
+	if (bans)
 		qd_cib_report(c, QD_CIB_DIFFERS, rule,
 			      "it becomes check_ping, which forbids no start: the group may start on a node "
 			      "whose pings are not answered, "
 			      "and then leaves it only after start_timeout");
-	for (uint32_t i = qd_groups_set_next(&o->groups, 0); with_none < score && i < QD_GROUPS_MAX;
+	for (uint32_t i = qd_groups_set_next(&o->groups, 0); i < QD_GROUPS_MAX;
 	     i = qd_groups_set_next(&o->groups, i + 1)) {
 		struct qd_cib_group *g = &c->groups[i];
 		if (g->ping != NULL && g->ping != c->ping)
 			qd_cib_report(c, QD_CIB_REFUSED, rule, "%s depends on two ping resources; leave one",
 				      g->name);
 		g->ping = c->ping;
-		g->pings = least > g->pings ? least : g->pings;
+		if (bans && least > g->pings_required[node])
+			g->pings_required[node] = least;
+		if (!bans && (g->pings_preferred[node] == 0 || least < g->pings_preferred[node]))
+			g->pings_preferred[node] = least;
 	}
 }
 

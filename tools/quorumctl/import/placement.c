@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Turns scores and directed colocations into owners, preferred owners, failback and priorities. */
+/* Turns scores and directed colocations into owners, preferred owners, failback, priorities and pings. */
 #include "group/groups_internal.h"
 #include "tools/quorumctl/import/cib.h"
 
@@ -165,6 +165,38 @@ static void set_preferred(struct qd_cib *c, uint32_t i, const uint32_t *units)
 	set_failback(c, g, scores, stickiness);
 }
 
+static uint32_t most_of(const struct qd_cib *c, const uint8_t *by_node)
+{
+	uint32_t most = 0;
+	for (uint32_t id = 1; id <= c->node_count; id++)
+		most = by_node[id] > most ? by_node[id] : most;
+	return most;
+}
+
+/* One silent host of check_ping fails the group on every node, so a preference adds none to those of a ban. */
+static void set_pings(struct qd_cib *c, struct qd_cib_group *g)
+{
+	const bool bans = most_of(c, g->pings_required) > 0;
+	const uint8_t *needs = bans ? g->pings_required : g->pings_preferred;
+	const uint64_t owners = c->groups[g->home].owners;
+	g->pings = most_of(c, needs);
+	if (!bans)
+		qd_cib_report(
+			c, QD_CIB_DIFFERS, g->xml,
+			"its preference becomes a check: the group stops while no node's pings are answered, "
+			"and prefers no node for further answers");
+	else if (most_of(c, g->pings_preferred) > 0)
+		qd_cib_report(c, QD_CIB_DIFFERS, g->xml,
+			      "its preference for nodes with more pings answered is left out: check_ping has "
+			      "only the hosts that its ban needs");
+	for (uint32_t id = qd_set_next(owners, 0); id != 0; id = qd_set_next(owners, id))
+		if (needs[id] < g->pings)
+			qd_cib_report(c, QD_CIB_DIFFERS, g->xml,
+				      "check_ping is the same on every node: on %s it needs %u of the hosts, "
+				      "where the rules need %d",
+				      c->nodes[id].name, g->pings, needs[id]);
+}
+
 void qd_cib_place(struct qd_cib *c)
 {
 	uint32_t units[QD_GROUPS_MAX] = {0};
@@ -187,6 +219,8 @@ void qd_cib_place(struct qd_cib *c)
 	for (uint32_t i = 0; i < c->group_count; i++) {
 		struct qd_cib_group *g = &c->groups[i];
 		settle_relations(c, g);
+		if (g->ping != NULL)
+			set_pings(c, g);
 		if (g->owners == 0) {
 			g->stopped = true;
 			qd_cib_report(

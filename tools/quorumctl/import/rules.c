@@ -8,7 +8,7 @@
 #include <strings.h>
 
 /* The attribute of an ocf:pacemaker:ping, with c->answering of its hosts; NULL: none has that name. */
-static const char *ping_attribute(struct qd_cib *c, const char *name)
+static const char *ping_attribute(struct qd_cib *c, struct qd_xml *user, const char *name)
 {
 	for (struct qd_xml *e = c->configuration; e < c->configuration + c->configuration->size; e++) {
 		const struct qd_cib_resource r =
@@ -16,11 +16,19 @@ static const char *ping_attribute(struct qd_cib *c, const char *name)
 		if (r.xml == NULL || !qd_cib_is_ping(&r) ||
 		    strcmp(qd_cib_parameter(c, &r, "name", "pingd"), name) != 0)
 			continue;
-		int64_t count = 0;
+		uint32_t count = 0;
 		for (const char *host = qd_cib_parameter(c, &r, "host_list", "");
-		     *host != '\0' && count < c->answering; host++)
+		     *host != '\0' && count <= QD_CIB_HOSTS_MAX; host++)
 			count += *host != ' ' && (host[1] == ' ' || host[1] == '\0');
+		if (count > QD_CIB_HOSTS_MAX)
+			qd_cib_report(c, QD_CIB_REFUSED, e,
+				      "host_list: expected at most %d hosts, found more", QD_CIB_HOSTS_MAX);
+		if (c->ping != NULL && c->ping != e)
+			qd_cib_report(c, QD_CIB_REFUSED, user,
+				      "its rule tests two ping resources; leave one");
 		c->ping = e;
+		c->ping_hosts = count;
+		count = count < c->answering ? count : c->answering;
 		(void)snprintf(c->ping_value, sizeof(c->ping_value), "%lld",
 			       (long long)count *
 				       qd_cib_score(c, e, qd_cib_parameter(c, &r, "multiplier", "1")));
@@ -40,7 +48,7 @@ static const char *attribute_of(struct qd_cib *c, struct qd_xml *e, uint32_t nod
 	for (uint32_t id = 1; id <= c->node_count; id++)
 		if (qd_cib_value(c, c->nodes[id].xml, "instance_attributes", name, NULL) != NULL)
 			return qd_cib_value(c, c->nodes[node].xml, "instance_attributes", name, NULL);
-	const char *pings = ping_attribute(c, name);
+	const char *pings = ping_attribute(c, e, name);
 	if (pings == NULL)
 		qd_cib_report(c, QD_CIB_REFUSED, e, "expected a permanent attribute of a node, found \"%s\"",
 			      name);
