@@ -36,11 +36,24 @@ static void add_text(struct qd_yaml *y, const char *text, char quote)
 		qd_yaml_add(y, quote == '\'' ? "'%s'" : "%s", text);
 }
 
-static void add_string(struct qd_yaml *y, const char *text, const struct qd_style *s, size_t block_indent)
+/* Without its quotes, other readers take "007" for a number. A copy holds the very strings of the source's nodes. */
+static char quote_in_source(const json_t *v, const struct qd_style *s)
 {
+	for (uint32_t i = s->source_from; s->source != NULL && i < s->source->count; i++)
+		if (s->source->nodes[i].value == v)
+			return s->source->nodes[i].quote;
+	return '\0';
+}
+
+static void add_string(struct qd_yaml *y, const json_t *v, const struct qd_style *s, size_t block_indent)
+{
+	const char *text = json_string_value(v);
+	const char quote = quote_in_source(v, s);
 	if (block_indent > 0 && strchr(text, '\n') != NULL && strchr(" \t\n", text[0]) == NULL) {
 		qd_yaml_block(y, text, (int)block_indent);
 		y->at -= y->full ? 0 : 1;
+	} else if (quote != '\0') {
+		add_text(y, text, quote == '\'' ? '\'' : '"');
 	} else if (s->json) {
 		add_text(y, text, is_number(text) ? '\0' : '"');
 	} else {
@@ -61,7 +74,7 @@ static void add_scalar(struct qd_yaml *y, const json_t *v, const struct qd_style
 	} else if (json_is_boolean(v)) {
 		qd_yaml_add(y, json_is_true(v) ? "true" : "false");
 	} else if (json_is_string(v)) {
-		add_string(y, json_string_value(v), s, block_indent);
+		add_string(y, v, s, block_indent);
 	} else {
 		qd_yaml_add(y, "{}");
 	}

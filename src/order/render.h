@@ -14,6 +14,8 @@ struct qd_style {
 	size_t indent; /* of the key that the value belongs to */
 	size_t step;   /* by which each level is indented */
 	const struct qd_outline *aliases; /* the value is a shape of it; NULL: numbers are numbers */
+	const struct qd_outline *source;  /* texts that are taken from it keep their quotes; may be NULL */
+	uint32_t source_from;		  /* no node before this one has such a text */
 };
 
 /* "key: value". What is nested too deeply sets y->full. */

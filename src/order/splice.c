@@ -184,6 +184,8 @@ static bool patch(struct qd_splice *s, const char *const *path, size_t len, json
 		if (!qd_patch_begin(&p, s))
 			break;
 		p.cautious = cautious != 0;
+		if (found < len && qd_outline_inherits(&s->outline, node, path[found]))
+			p.source = &s->outline;
 		if (found < len)
 			qd_patch_add(&p, node, path[found], added);
 		else if (value != NULL)

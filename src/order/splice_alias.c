@@ -60,7 +60,8 @@ static void take_apart(struct qd_patch *p, const bool *apart, bool *homeless, js
 		} else if (add_mark(p, origin, taken)) {
 			qd_yaml_add(&p->fresh, " ");
 		}
-		qd_render_value(&p->fresh, origin->shape, &(struct qd_style){.aliases = o});
+		qd_render_value(&p->fresh, origin->shape,
+				&(struct qd_style){.aliases = o, .source = o, .source_from = n->target});
 		qd_patch_replace(p, n->start, n->end);
 	}
 }

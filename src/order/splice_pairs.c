@@ -43,9 +43,11 @@ static struct qd_style style_in(const struct qd_patch *p, uint32_t map)
 {
 	const struct qd_outline_node *m = node_at(p, map);
 	if (m->flow)
-		return (struct qd_style){.json = node_at(p, m->first)->quote == '"'};
-	return (struct qd_style){
-		.block = !p->cautious, .indent = indent_of(p->o, map), .step = step_of(p->o)};
+		return (struct qd_style){.json = node_at(p, m->first)->quote == '"', .source = p->source};
+	return (struct qd_style){.block = !p->cautious,
+				 .indent = indent_of(p->o, map),
+				 .step = step_of(p->o),
+				 .source = p->source};
 }
 
 /* A map in braces whose keys begin lines: there a scalar is added first, so that no other line gets a comma. */

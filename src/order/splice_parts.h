@@ -13,6 +13,7 @@ enum { QD_UNSHARES_MAX = QD_SPLICE_PATH_MAX + 4 * QD_YAML_ANCHORS_MAX };
 /* The next text, made of the present one from front to back. */
 struct qd_patch {
 	const struct qd_outline *o;
+	const struct qd_outline *source; /* `o`, if what is new may copy values of it; else NULL */
 	struct qd_yaml out;
 	struct qd_yaml fresh; /* what is new, with line feeds: it goes out with the line breaks of the text */
 	size_t at;	      /* the present text is done with up to here */

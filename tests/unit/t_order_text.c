@@ -362,6 +362,32 @@ static void keep_what_was_typed_and_is_shared(void)
 	}
 }
 
+#define QUOTED "{w: {script: /w}, x: {command: /a, environment: {K: \"007\", L: 'no', M: 7, N: no}"
+#define SHARED "{resources: " QUOTED "}}"
+
+/* Without them, other readers of YAML take these texts for numbers and switches. */
+static void keep_the_quotes_of_a_copy(void)
+{
+	static const struct change aliased[] = {
+		{STOP("b", NULL), "*g", "&copy-of-g-1 " SHARED ", wanted: offline}", NULL},
+		{STOP("a", NULL), "&g " SHARED "}\n  b: *g",
+		 "&copy-of-g-1 " SHARED ", wanted: offline}\n  b: &g " SHARED "}", NULL},
+	};
+	static const struct change merged[] = {
+		{{QD_VERB_GROUP_STOP, "b", "{\"resource\": \"x\"}"},
+		 {QD_VERB_NONE, "", NULL},
+		 "{<<: *g}",
+		 "{<<: *g, resources: " QUOTED ", wanted: offline}}}",
+		 NULL},
+	};
+	static const struct change block[] = {
+		{STOP("b", NULL), "*g", "&copy-of-g-1 {script: \"/a\", wanted: offline}", NULL},
+	};
+	changes(HEAD "groups:\n  a: &g " SHARED "}\n  b: *g\n", aliased, UNIT_COUNT(aliased));
+	changes(HEAD "groups:\n  a: &g " SHARED "}\n  b: {<<: *g}\n", merged, UNIT_COUNT(merged));
+	changes(HEAD "groups:\n  a: &g\n    script: |-\n      /a\n  b: *g\n", block, UNIT_COUNT(block));
+}
+
 #define THREE HEAD "  a: {id: 1, addresses: [10.0.0.1]}\n  c: {id: 3, addresses: [10.0.0.3]}\n"
 #define OWNERS(name, list) {QD_VERB_GROUP_OWNERS, name, "{\"owners\": [" list "]}"}
 #define NO_REVERSE {QD_VERB_NONE, "", NULL}
@@ -592,6 +618,7 @@ static const struct unit_test TESTS[] = {
 	{"a text without a last line break keeps its meaning", keep_the_end},
 	{"a key that was typed stays", keep_what_was_typed},
 	{"a key that was typed stays in all that share it", keep_what_was_typed_and_is_shared},
+	{"a copy of what is shared keeps its quotes", keep_the_quotes_of_a_copy},
 	{"comments in a list, above a last key and beside a script stay", keep_the_comments_around},
 	{"a new line ends as the one before it", keep_mixed_line_breaks},
 	{"the work grows as the number of groups, not as its square", work_in_proportion},
