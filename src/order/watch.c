@@ -217,6 +217,12 @@ static bool is_held(const struct qd_watch *w, const json_t *group)
 	       (has_text(group, "state", "online pending") && !is_starting(group));
 }
 
+/* The leader's word on a maintenance may arrive before or after the configuration that begins or ends it. */
+static bool is_out_of_step(const json_t *group)
+{
+	return is(group, "left_alone") && has_text(group, "maintenance", "");
+}
+
 static void report(struct qd_watch *w, const json_t *group)
 {
 	if (is_held(w, group)) {
@@ -272,7 +278,8 @@ static bool take_groups(struct qd_watch *w, const json_t *named, const json_t *l
 		const bool overtaken = w->agreed && is_contrary(w, g);
 		w->agreed = w->agreed ||
 			    has_text(g, "wanted", w->verb == QD_VERB_GROUP_STOP ? "offline" : "online");
-		settled = settled && (overtaken || (heard && (is_held(w, g) || !is_pending(w, g))));
+		settled = settled && !is_out_of_step(g) &&
+			  (overtaken || (heard && (is_held(w, g) || !is_pending(w, g))));
 		if (heard && !overtaken && is(g, "pending"))
 			(void)report_change(w, qd_text_at(g, "name"), state_of(g, qd_text_at(g, "why")));
 		note_progress(w, g);

@@ -86,6 +86,24 @@ static void a_maintenance_holds_an_order(void)
 	}
 }
 
+static void a_maintenance_is_awaited(void)
+{
+	struct qd_watch w = {.verb = QD_VERB_GROUP_STOP, .name = "db"};
+	json_t *groups = json_pack("[{s:s,s:s,s:s,s:b,s:b}]", "name", "db", "state", "online", "wanted",
+				   "offline", "good", true, "left_alone", true);
+	bool ended = false;
+	for (uint32_t i = 0; i < MINUTE_POLLS / 2 && !ended; i++)
+		ended = qd_watch_take(&w, groups);
+	UNIT_OK(!ended);
+	UNIT_EQUAL(json_object_set_new(json_array_get(groups, 0), "maintenance", json_string("alpha")), 0);
+	UNIT_OK(qd_watch_take(&w, groups));
+	UNIT_TEXT(json_string_value(json_array_get(w.complaints, 0)),
+		  "db is in maintenance on alpha, and does not stop until \"quorumctl maintenance off alpha "
+		  "--group db\"");
+	json_decref(groups);
+	qd_watch_free(&w);
+}
+
 static json_t *web_on(const char *node, int token)
 {
 	return json_pack("[{s:s,s:s,s:s,s:s,s:b,s:i}]", "name", "web", "state", "online", "node", node,
@@ -238,6 +256,7 @@ static const struct unit_test TESTS[] = {
 	{"a drain waits for a long start, and a minute for a group in which nothing starts", a_drain_ends},
 	{"an order ends with the reason after a minute in which a resource only waits", a_wait_ends_it},
 	{"an order that a maintenance holds fails at once", a_maintenance_holds_an_order},
+	{"... but only when this node's configuration has that maintenance", a_maintenance_is_awaited},
 	{"a start may take as long as it needs, also after a wait", a_long_start_does_not},
 };
 
