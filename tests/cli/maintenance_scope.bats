@@ -27,6 +27,7 @@ END
 
 teardown() {
   [ -z "${PROXY_PID-}" ] || kill "$PROXY_PID"
+  rm -f "$T/busy" # a node does not end while a stop fails
   cluster_stop
 }
 
@@ -140,12 +141,14 @@ hold_stops() {
   [ "$(runs db)" = '' ]
 }
 
-@test "maintenance on --all changes nothing while a group stops, also on a node that runs no other" {
+@test "maintenance on --all or --group changes nothing while a group stops, also on a node that runs no other" {
   ctl 3 group move mail --to gamma
   hold_stops
   ctl 3 group move mail --to alpha --no-wait
   tgt_wait 30 is 3 mail 'offline pending'
   run -1 ctl 3 maintenance on --all
+  [[ $output == *'mail is still stopping on gamma'* ]]
+  run -1 ctl 3 maintenance on --group mail
   [[ $output == *'mail is still stopping on gamma'* ]]
   [ "$(maintained)" = '' ]
   rm "$T/busy"

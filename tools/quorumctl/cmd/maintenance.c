@@ -117,14 +117,15 @@ static int order_groups(const struct qd_groups_ask *a, enum qd_verb verb, json_t
 	if (status != 0)
 		return status;
 	const json_t *groups = json_object_get(*all, "groups");
-	if (s->all) {
-		status = verb == QD_VERB_MAINTENANCE_ON ? need_none_stopping(groups) : 0;
-		return status != 0 ? status : order_their_nodes(verb, groups, s);
-	}
 	json_t *named = NULL;
-	status = qd_groups_need_named(a, groups, s->group, &named);
+	if (!s->all) {
+		status = qd_groups_need_named(a, groups, s->group, &named);
+		groups = named;
+	}
+	if (status == 0 && verb == QD_VERB_MAINTENANCE_ON)
+		status = need_none_stopping(groups);
 	if (status == 0)
-		status = order_their_nodes(verb, named, s);
+		status = order_their_nodes(verb, groups, s);
 	json_decref(named);
 	return status;
 }
