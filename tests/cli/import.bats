@@ -129,6 +129,19 @@ pinged() {
   pinged '10.0.0.7 10.0.0.8' "$(rule 10 gte 2)$(rule 10 gte 1)"
   import 1 '' 'primitive db: its preference becomes a check'
   has 'check_ping: ["10.0.0.7"]'
+  pinged '10.0.0.7 10.0.0.8' "$(rule 10 gte 2)"
+  import 1 '' 'the group stops while no node is answered by 2 of the hosts'
+}
+
+@test "a ping rule that no answer changes is named" {
+  unanswered='<rsc_location rsc="db"><rule score="-INFINITY"><expression attribute="pingd" operation="not_defined"/></rule></rsc_location>'
+  pinged 10.0.0.7 "$unanswered"
+  import 1 '' 'primitive db: it gets no check_ping'
+  run -1 has check_ping
+  pinged 10.0.0.7 "$unanswered$(rule -INFINITY lt 1)"
+  import 1
+  has 'check_ping: ["10.0.0.7"]'
+  run -1 grep 'no check_ping' findings
 }
 
 @test "an owner that a ping rule spares is named" {
@@ -358,6 +371,8 @@ END
   cib "<clone id='all'>$(pairs instance raw=/dev/sdz)<group id='g'>$(pairs instance log=/dev/sdy)$(dummy db)</group></clone>"
   import 1 '' 'less fenced: primitive db: raw names a device'
   grep 'less fenced: primitive db: log names a device' findings
+  cib "<group id='g'>$(pairs instance log=/dev/sdy)$(dummy db "$(pairs instance log=/var/log/db)")</group>"
+  import 0
   cib "<clone id='all'>$(pairs instance devices=/dev/disk/by-id/wwn-0x63)<primitive id='scsi' class='stonith' type='fence_scsi'/></clone>
     $(dummy files "$(pairs instance device=/dev/disk/by-id/wwn-0x63)" | sed s/Dummy/Filesystem/)"
   import 0

@@ -51,7 +51,8 @@ struct qd_cib_group {
 	struct qd_xml *inner;  /* the group in a clone, else the same */
 	uint32_t first, count; /* of its resources */
 	uint32_t home;	       /* the group that it is written in: itself, or one that it has joined */
-	struct qd_xml *ping;   /* the primitive whose attribute a rule of it tests; NULL: none */
+	bool tests_ping;       /* a rule of it tests the attribute of one */
+	struct qd_xml *ping;   /* the primitive whose answers change such a rule's score; NULL: none */
 	uint32_t pings;	       /* how many of its hosts must answer */
 	/* By node, the answers that lift all its bans, and those that earn its first preference; 0: it has none. */
 	uint8_t pings_required[QD_NODES_MAX + 1], pings_preferred[QD_NODES_MAX + 1];

@@ -126,10 +126,10 @@ static void read_rule(struct qd_cib *c, const struct operand *o, struct qd_xml *
 	c->answering = UINT32_MAX;
 	if (qd_cib_rule_score(c, rule, node, &score))
 		add_score(c, o, node, score);
-	const uint8_t least = c->ping != NULL ? least_answers(c, rule, node) : 0;
-	if (least == 0)
+	if (c->ping == NULL)
 		return;
-	const bool bans = score_with(c, rule, node, 0) == -QD_CIB_INFINITY;
+	const uint8_t least = least_answers(c, rule, node);
+	const bool bans = least > 0 && score_with(c, rule, node, 0) == -QD_CIB_INFINITY;
 	if (bans)
 		qd_cib_report(c, QD_CIB_DIFFERS, rule,
 			      "it becomes check_ping, which forbids no start: the group may start on a node "
@@ -138,6 +138,9 @@ static void read_rule(struct qd_cib *c, const struct operand *o, struct qd_xml *
 	for (uint32_t i = qd_groups_set_next(&o->groups, 0); i < QD_GROUPS_MAX;
 	     i = qd_groups_set_next(&o->groups, i + 1)) {
 		struct qd_cib_group *g = &c->groups[i];
+		g->tests_ping = true;
+		if (least == 0)
+			continue;
 		if (g->ping != NULL && g->ping != c->ping)
 			qd_cib_report(c, QD_CIB_REFUSED, rule, "%s depends on two ping resources; leave one",
 				      g->name);

@@ -240,7 +240,8 @@ static void report_other_devices(struct qd_cib *c, const struct qd_cib_resource 
 		QD_XML_EACH (reference, set, "nvpair") {
 			struct qd_xml *pair = qd_cib_resolve(c, reference);
 			const char *name = qd_xml_get(reference, "name", qd_xml_get(pair, "name", ""));
-			const char *value = qd_xml_get(pair, "value", ""), *device = strstr(value, "/dev/");
+			const char *value = qd_cib_parameter(c, r, name, ""),
+				   *device = strstr(value, "/dev/");
 			if (device == NULL || (device > value && strchr("=, ", device[-1]) == NULL) ||
 			    strncmp(device, "/dev/null", strlen("/dev/null")) == 0 ||
 			    (s != NULL ? s->parameter != NULL && strcmp(name, s->parameter) == 0 : r->fenced))

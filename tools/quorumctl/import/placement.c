@@ -181,10 +181,11 @@ static void set_pings(struct qd_cib *c, struct qd_cib_group *g)
 	const uint64_t owners = c->groups[g->home].owners;
 	g->pings = most_of(c, needs);
 	if (!bans)
-		qd_cib_report(
-			c, QD_CIB_DIFFERS, g->xml,
-			"its preference becomes a check: the group stops while no node's pings are answered, "
-			"and prefers no node for further answers");
+		qd_cib_report(c, QD_CIB_DIFFERS, g->xml,
+			      "its preference becomes a check: the group stops while no node is answered by "
+			      "%u of the "
+			      "hosts, and prefers no node for further answers",
+			      g->pings);
 	else if (most_of(c, g->pings_preferred) > 0)
 		qd_cib_report(c, QD_CIB_DIFFERS, g->xml,
 			      "its preference for nodes with more pings answered is left out: check_ping has "
@@ -221,6 +222,10 @@ void qd_cib_place(struct qd_cib *c)
 		settle_relations(c, g);
 		if (g->ping != NULL)
 			set_pings(c, g);
+		else if (g->tests_ping)
+			qd_cib_report(c, QD_CIB_DIFFERS, g->xml,
+				      "it gets no check_ping: its rules test a ping, but give the same score "
+				      "however many hosts answer");
 		if (g->owners == 0) {
 			g->stopped = true;
 			qd_cib_report(
