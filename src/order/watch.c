@@ -206,6 +206,15 @@ static bool is_thwarted(struct qd_watch *w, const json_t *group)
 	return json_array_size(w->complaints) > 0;
 }
 
+/* A move has yet to take it from its node. */
+static bool is_unmoved(const struct qd_watch *w, const json_t *group)
+{
+	if (w->verb != QD_VERB_GROUP_MOVE)
+		return false;
+	const char *from = qd_text_at(json_array_get(w->before, 0), "node");
+	return has_text(group, "node", from) && (w->to == NULL || strcmp(w->to, from) != 0);
+}
+
 /* A maintenance keeps it from what was ordered. It may have overtaken the order, or have outlasted a reboot. */
 static bool is_held(const struct qd_watch *w, const json_t *group)
 {
@@ -213,7 +222,7 @@ static bool is_held(const struct qd_watch *w, const json_t *group)
 		return false;
 	if (w->verb == QD_VERB_GROUP_STOP)
 		return !has_text(group, "state", "offline") && !qd_shown_has_failed(group);
-	return has_text(group, "state", "offline pending") ||
+	return is_unmoved(w, group) || has_text(group, "state", "offline pending") ||
 	       (has_text(group, "state", "online pending") && !is_starting(group));
 }
 
@@ -227,11 +236,13 @@ static void report(struct qd_watch *w, const json_t *group)
 {
 	if (is_held(w, group)) {
 		const char *node = qd_text_at(group, "maintenance");
-		add(w->complaints, json_sprintf("%s is in maintenance on %s, and does not %s until "
-						"\"quorumctl maintenance off %s --group %s\"",
-						qd_text_at(group, "name"), node,
-						w->verb == QD_VERB_GROUP_STOP ? "stop" : "start", node,
-						qd_shown_key(group)));
+		const char *what = w->verb == QD_VERB_GROUP_STOP ? "stop"
+				   : is_unmoved(w, group)	 ? "move"
+								 : "start";
+		add(w->complaints,
+		    json_sprintf("%s is in maintenance on %s, and does not %s until "
+				 "\"quorumctl maintenance off %s --group %s\"",
+				 qd_text_at(group, "name"), node, what, node, qd_shown_key(group)));
 		return;
 	}
 	if (is_contrary(w, group)) {

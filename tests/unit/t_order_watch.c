@@ -124,6 +124,38 @@ static void a_move_is_overtaken(void)
 	qd_watch_free(&w);
 }
 
+static void a_maintenance_holds_a_move(void)
+{
+	static const struct {
+		const char *to, *node;
+		bool is_held;
+	} cases[] = {{"beta", "alpha", true},
+		     {NULL, "alpha", true},
+		     {"beta", "beta", false},
+		     {NULL, "beta", false}};
+	for (size_t i = 0; i < UNIT_COUNT(cases); i++) {
+		struct qd_watch w = {.verb = QD_VERB_GROUP_MOVE,
+				     .name = "web",
+				     .to = cases[i].to,
+				     .before = web_on("alpha", 1)};
+		json_t *groups = web_on(cases[i].node, 3);
+		unit_case("case %zu", i);
+		UNIT_EQUAL(json_object_update_new(
+				   json_array_get(groups, 0),
+				   json_pack("{s:s,s:b}", "maintenance", cases[i].node, "left_alone", true)),
+			   0);
+		UNIT_OK(qd_watch_take(&w, groups));
+		UNIT_EQUAL(w.result, cases[i].is_held ? QD_RESULT_FAILED : QD_RESULT_DONE);
+		if (cases[i].is_held)
+			UNIT_TEXT(json_string_value(json_array_get(w.complaints, 0)),
+				  "web is in maintenance on alpha, and does not move until \"quorumctl "
+				  "maintenance "
+				  "off alpha --group web\"");
+		json_decref(groups);
+		qd_watch_free(&w);
+	}
+}
+
 /* An entry of /v1/groups. `failures` is how often it has failed. */
 static json_t *instance(const char *name, const char *state, int token, int failures)
 {
@@ -253,6 +285,7 @@ static const struct unit_test TESTS[] = {
 	{"the trial of a new check outlasts its timeout", a_check_may_time_out},
 	{"a failure stops the change of a farm, even if a restart has mended it", a_failure_stops_a_change},
 	{"a move that ends elsewhere without a failure points to other orders", a_move_is_overtaken},
+	{"a move that a maintenance holds on its old node says so", a_maintenance_holds_a_move},
 	{"a drain waits for a long start, and a minute for a group in which nothing starts", a_drain_ends},
 	{"an order ends with the reason after a minute in which a resource only waits", a_wait_ends_it},
 	{"an order that a maintenance holds fails at once", a_maintenance_holds_an_order},
