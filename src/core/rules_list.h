@@ -421,6 +421,8 @@
 	X(FARM_PROVEN_AGAIN, "G.28", "a change takes the step of its repeat for its own")                    \
 	X(FARM_TRIAL_WHOLE, "G.28", "a trial counts the time before another restart")                        \
 	X(ORDER_HELD, "G.28", "a stop succeeds although a maintenance keeps its group running")              \
+	X(ROLLBACK_WHOLE, "G.28", "a rollback restores a step of a farm's change")                           \
+	X(ROLLBACK_ONCE, "G.28", "a second rollback of a farm's failed change undoes an older one")          \
 	X(FARM_FRAILEST_FIRST, "G.28", "a change begins beside the only sound instance of a dependent")      \
 	X(FARM_ABSENT_LAST, "G.28", "absent instances get a change that has worked nowhere")                 \
 	X(FARM_ONE_ORDER, "G.28", "two orders advance the change of one farm")                               \

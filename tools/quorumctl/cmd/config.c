@@ -2,6 +2,7 @@
 #include "tools/quorumctl/api.h"
 #include "tools/quorumctl/ctl.h"
 #include "order/apply.h"
+#include "order/rollback.h"
 #include "os/print.h"
 #include "tools/quorumctl/json_schema.h"
 #include "tools/quorumctl/edit.h"
@@ -10,7 +11,6 @@
 #include "tools/quorumctl/machine.h"
 #include "tools/quorumctl/order.h"
 
-#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -126,64 +126,16 @@ static int open_from(const char *digest)
 			   edit.command);
 }
 
-/* How an earlier configuration differs from the one in force. */
-struct distance {
-	uint32_t maintenances;
-	bool is_mid_rollout; /* a farm was changing, and that has gone on since */
-};
-
-static void note_distance(void *context, const char *key, const char *old, const char *fresh)
-{
-	struct distance *d = context;
-	(void)fresh;
-	if (fnmatch("*.parameters.*", key, 0) == 0)
-		return;
-	d->maintenances += fnmatch("groups.*.maintenance", key, 0) == 0 ? 1 : 0;
-	if (fnmatch("groups.*.previous_on", key, 0) == 0 && old != NULL && old[0] == '[')
-		d->is_mid_rollout = true;
-}
-
-/* A farm was half changed then, and that change has been corrected since. */
-static bool is_corrected_since(const struct qd_table *earlier)
-{
-	for (uint32_t i = 0; i < earlier->group_count; i++) {
-		const struct qd_table_group *g = &qd_table_groups(earlier)[i];
-		const struct qd_table_group *changed = qd_conf_groups_current(earlier, g);
-		const struct qd_table_group *now = qd_table_find(edit.groups, changed->id);
-		if (g->first != changed->first && now != NULL &&
-		    !qd_table_same_group(earlier, changed, edit.groups, now, false))
-			return true;
-	}
-	return false;
-}
-
-static bool is_half_changed(const struct qd_table *t)
-{
-	for (uint32_t i = 0; i < t->group_count; i++)
-		if (qd_table_groups(t)[i].first != qd_conf_groups_current(t, &qd_table_groups(t)[i])->first)
-			return true;
-	return false;
-}
-
-/* The beginning and the end of a maintenance are no changes to undo, and all steps of a farm's change are one. If these
- * end where they began, that is the last change, and there is nothing to undo. */
 static int open_previous(const json_t *history, struct qd_edit *earlier)
 {
-	bool has_rolled = false;
-	for (size_t steps = 1;; steps++) {
-		const char *digest = qd_edit_find_previous(history, &edit, steps);
+	struct qd_rollback r = {.in_force = {&edit.conf, edit.groups}};
+	for (;;) {
+		const char *digest = qd_edit_find_previous(history, &edit, r.skipped + 1);
 		const int status =
 			digest != NULL ? qd_edit_open(earlier, digest) : qd_ctl_exit_status(QD_ERR_NOT_FOUND);
-		if (status != 0)
+		if (status != 0 ||
+		    qd_rollback_ends_at(&r, &(struct qd_conf_full){&earlier->conf, earlier->groups}))
 			return status;
-		struct distance d = {.is_mid_rollout = is_corrected_since(earlier->groups)};
-		const uint32_t count = qd_cluster_conf_compare(
-			&(struct qd_conf_full){&earlier->conf, earlier->groups},
-			&(struct qd_conf_full){&edit.conf, edit.groups}, note_distance, &d);
-		const bool is_undone = has_rolled && !is_half_changed(edit.groups);
-		if (!d.is_mid_rollout && (count > d.maintenances || (count == 0 && steps == 1) || is_undone))
-			return 0;
-		has_rolled = has_rolled || d.is_mid_rollout;
 		qd_edit_close(earlier);
 	}
 }
