@@ -225,3 +225,12 @@ has_status_line() {
   run -0 ctl 3 maintenance off beta --is-off
   [ "$output" = '1 group is no longer in maintenance on beta' ]
 }
+
+@test "cluster stop --json warns of a node without a vote, and names those that have one" {
+  node_stop 3
+  tgt_wait 60 field_is 1 '[.nodes[].vote, .nodes[2].state, .quorum.changing] | @csv' '1,0,0,"down",false'
+  run -0 --separate-stderr ctl 1 cluster stop --yes --json
+  gojq -e 'type == "array"' <<<"$output"
+  # shellcheck disable=SC2154 # run sets it
+  [ "$(grep warning <<<"$stderr")" = 'warning: beta has no vote now, so the next start needs the nodes that have one: alpha' ]
+}

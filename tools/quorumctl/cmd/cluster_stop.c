@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorumctl cluster stop and cluster start: the whole site. */
+#include "order/stop_warning.h"
 #include "os/loop.h"
 #include "os/print.h"
 #include "tools/quorumctl/api.h"
@@ -97,12 +98,12 @@ static int stop_daemons(const struct qd_groups_ask *a, const json_t *nodes)
 			continue;
 		const bool is_down = qd_prop_is(node, "state", "down");
 		status = is_down ? 0 : qd_ctl_node_order(a, name, "stop");
-		const bool is_out = qd_prop_number(node, "vote") < qd_prop_number(node, "weight");
-		if (status == 0 && !a->json && is_out && !is_down)
-			qd_print(stdout,
-				 "%s: quorumd stops; it has no vote now, so the next start needs the nodes "
-				 "that have one",
-				 name);
+		char warning[QD_VERB_WHY_MAX];
+		const bool warns = status == 0 && qd_stop_warns(nodes, node, warning);
+		if (warns && a->json)
+			qd_print(stderr, "warning: %s %s", name, warning);
+		else if (warns)
+			qd_print(stdout, "%s: quorumd stops; it %s", name, warning);
 		else if (status == 0 && !a->json)
 			qd_print(stdout,
 				 is_down ? "%s: is down, and cannot start the cluster alone"
