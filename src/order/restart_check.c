@@ -7,6 +7,12 @@
 #include <stdio.h>
 #include <string.h>
 
+enum {
+	LIMIT_MS = 60000,  /* for the cluster to settle before a node's restart, and again after it */
+	SILENCE_MS = 5000, /* before the order: then the quorumd that is asked counts as ended */
+	REPORT_MS = 3000,  /* before the first report, and between two: a short wait needs none */
+};
+
 __attribute__((format(printf, 2, 3))) static bool object(char why[QD_VERB_WHY_MAX], const char *format, ...)
 {
 	va_list args;
@@ -126,4 +132,30 @@ bool qd_restart_is_unharmed(const struct qd_sight *before, const struct qd_sight
 				      qd_text_at(old, "node"));
 	}
 	return true;
+}
+
+void qd_restart_wait_begin(struct qd_restart_wait *w, bool is_ordered, struct qd_mono now)
+{
+	*w = (struct qd_restart_wait){
+		.is_ordered = is_ordered, .began = now, .answered_at = now, .reported_at = now};
+}
+
+static bool has_passed(struct qd_mono since, int64_t span_ms, struct qd_mono now)
+{
+	return qd_mono_reached(now, qd_mono_add(since, qd_span_ms(span_ms)));
+}
+
+enum qd_restart_step qd_restart_wait_step(struct qd_restart_wait *w, const struct qd_sight *s,
+					  const char *why, struct qd_mono now)
+{
+	if (s->groups != NULL)
+		w->answered_at = now;
+	if (has_passed(w->began, LIMIT_MS, now) ||
+	    (!w->is_ordered && has_passed(w->answered_at, SILENCE_MS, now)))
+		return QD_RESTART_GIVE_UP;
+	if (!has_passed(w->reported_at, REPORT_MS, now) || strcmp(why, w->reported) == 0)
+		return QD_RESTART_WAIT;
+	w->reported_at = now;
+	(void)snprintf(w->reported, sizeof(w->reported), "%s", why);
+	return QD_RESTART_REPORT;
 }

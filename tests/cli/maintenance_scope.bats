@@ -234,3 +234,15 @@ has_status_line() {
   # shellcheck disable=SC2154 # run sets it
   [ "$(grep warning <<<"$stderr")" = 'warning: beta has no vote now, so the next start needs the nodes that have one: alpha' ]
 }
+
+@test "cluster restart says what it waits for, and fails soon when its own quorumd has ended" {
+  tgt_wait 30 field_is 3 '[.nodes[].version | strings] | length' 3
+  hold_stops
+  ctl 3 group stop web --no-wait
+  tgt_wait 30 eval 'ctl 3 group list web | grep "offline pending"'
+  { ctl 3 cluster restart || echo "status $?"; } >"$T/said" 2>&1 3>&- &
+  tgt_wait 20 grep -x 'quorumctl: still waiting: group web is offline pending' "$T/said"
+  node_stop 3
+  tgt_wait 20 grep -x 'status 1' "$T/said"
+  grep -E '^quorumctl: cluster restart: [a-z]+ is not restarted: .*cannot be reached.*\?$' "$T/said"
+}

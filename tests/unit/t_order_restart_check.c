@@ -78,8 +78,40 @@ static void verdicts(void)
 	}
 }
 
+static enum qd_restart_step step(struct qd_restart_wait *w, int64_t at_ms, bool is_answered, const char *why)
+{
+	const struct qd_sight s = {.groups = is_answered ? json_null() : NULL};
+	return qd_restart_wait_step(w, &s, why, qd_mono_add(QD_MONO_ZERO, qd_span_ms(at_ms)));
+}
+
+static void reports(void)
+{
+	struct qd_restart_wait w;
+	qd_restart_wait_begin(&w, false, QD_MONO_ZERO);
+	UNIT_EQUAL(step(&w, 2999, true, "one"), QD_RESTART_WAIT);
+	UNIT_EQUAL(step(&w, 3000, true, "one"), QD_RESTART_REPORT);
+	UNIT_EQUAL(step(&w, 5999, true, "two"), QD_RESTART_WAIT);
+	UNIT_EQUAL(step(&w, 6000, true, "two"), QD_RESTART_REPORT);
+	UNIT_EQUAL(step(&w, 59999, true, "two"), QD_RESTART_WAIT);
+	UNIT_EQUAL(step(&w, 60000, true, "two"), QD_RESTART_GIVE_UP);
+}
+
+static void silence(void)
+{
+	for (int is_ordered = 0; is_ordered <= 1; is_ordered++) {
+		struct qd_restart_wait w;
+		qd_restart_wait_begin(&w, is_ordered, QD_MONO_ZERO);
+		UNIT_EQUAL(step(&w, 1000, true, "one"), QD_RESTART_WAIT);
+		UNIT_EQUAL(step(&w, 5999, false, "gone"), QD_RESTART_REPORT);
+		UNIT_EQUAL(step(&w, 6000, false, "gone"), is_ordered ? QD_RESTART_WAIT : QD_RESTART_GIVE_UP);
+		UNIT_EQUAL(step(&w, 60000, false, "gone"), QD_RESTART_GIVE_UP);
+	}
+}
+
 static const struct unit_test TESTS[] = {
 	{"a restart waits for what is under way, and stops at what has gone wrong since it began", verdicts},
+	{"a wait of up to a minute reports each lasting reason once", reports},
+	{"only after the order does it wait long for a quorumd that does not answer", silence},
 };
 
 int main(void)

@@ -11,10 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum {
-	AGAIN_MS = 200,
-	LIMIT_MS = 60000, /* for the cluster to settle before a node's restart, and again after it */
-};
+enum { AGAIN_MS = 200 };
 _Static_assert((int)QD_VERB_WHY_MAX >= (int)QD_CTL_COMPLAINT_BYTES, "one text takes both kinds of reason");
 
 static void forget(struct qd_sight *s)
@@ -28,15 +25,19 @@ static void forget(struct qd_sight *s)
 static bool settle(const char *socket, const char *name, const struct qd_sight *before, struct qd_sight *s,
 		   char why[QD_VERB_WHY_MAX])
 {
-	const struct qd_mono until = qd_mono_add(qd_clock_now(), qd_span_ms(LIMIT_MS));
+	struct qd_restart_wait wait;
+	qd_restart_wait_begin(&wait, before != NULL, qd_clock_now());
 	for (;;) {
 		forget(s);
 		s->status = qd_api_try(socket, "/v1/status", why);
 		s->groups = s->status != NULL ? qd_api_try(socket, "/v1/groups", why) : NULL;
 		if (s->groups != NULL && qd_restart_is_settled(s, name, before, why))
 			return true;
-		if (qd_mono_reached(qd_clock_now(), until))
+		const enum qd_restart_step step = qd_restart_wait_step(&wait, s, why, qd_clock_now());
+		if (step == QD_RESTART_GIVE_UP)
 			return false;
+		if (step == QD_RESTART_REPORT)
+			qd_ctl_complain("still waiting: %s", why);
 		(void)poll(NULL, 0, AGAIN_MS); /* a pause; a signal may end it early */
 	}
 }
@@ -60,10 +61,13 @@ int qd_ctl_node_order(const struct qd_groups_ask *a, const char *name, const cha
 	return status;
 }
 
-static int complain(const struct qd_groups_ask *a, const char *name, const char *what, const char *why)
+/* If the last look `s` got no answer, `why` is a whole message, and "quorumctl why" would get none either. */
+static int complain(const struct qd_groups_ask *a, const char *name, const char *what,
+		    const struct qd_sight *s, const char *why)
 {
 	(void)fflush(stdout); /* main() checks for write errors */
-	qd_ctl_complain("%s: %s %s: %s. See \"quorumctl why\"", a->command, name, what, why);
+	qd_ctl_complain("%s: %s %s: %s%s", a->command, name, what, why,
+			s->groups != NULL ? ". See \"quorumctl why\"" : "");
 	return QD_CTL_DEGRADED;
 }
 
@@ -75,15 +79,15 @@ static int restart(const struct qd_groups_ask *a, const char *name, struct qd_si
 	char why[QD_VERB_WHY_MAX];
 	const bool may_begin =
 		settle(a->socket, name, NULL, &before, why) && qd_restart_is_unharmed(last, &before, why);
-	int status = may_begin ? 0 : complain(a, name, "is not restarted", why);
+	int status = may_begin ? 0 : complain(a, name, "is not restarted", &before, why);
 	if (status == 0)
 		status = qd_ctl_node_order(a, name, "restart");
 	if (status == 0)
 		qd_print(stderr, "%s: quorumd restarts", name);
 	if (status == 0 && !settle(a->socket, name, &before, last, why))
-		status = complain(a, name, "is not back in order after a minute", why);
+		status = complain(a, name, "is not back in order after a minute", last, why);
 	if (status == 0 && !qd_restart_is_unharmed(&before, last, why))
-		status = complain(a, name, "has restarted, with trouble", why);
+		status = complain(a, name, "has restarted, with trouble", last, why);
 	const char *version =
 		qd_text_at(qd_shown_find(json_object_get(last->status, "nodes"), name), "version");
 	if (status == 0)
