@@ -222,8 +222,8 @@ kill_runner_and_spare() {
   done <<END
 start_at: soon|command: /bin/true, needs: disk|expected wait or challenge
 start_at: challenge|script: $T/agent, needs: disk|it cannot be suspended
-start_at: challenge|command: /bin/true|need an ocf:quorumd:disk
-start_at: challenge, after: web|command: /bin/true, needs: disk|relates it to another group
+start_at: challenge|command: /bin/true|it does not need an ocf:quorumd:disk
+start_at: challenge, after: web|command: /bin/true, needs: disk|groups.db.after names web
 END
 }
 

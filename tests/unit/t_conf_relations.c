@@ -124,12 +124,41 @@ static void refuses_contradictions(void)
 		"f:9:26: groups.c.apart: a must also be together with it; remove one of these");
 }
 
+static void names_the_obstacle_to_a_start_at_the_challenge(void)
+{
+#define DB "groups:\n  db:\n    start_at: challenge\n    resources:\n"
+#define DISK "      disk: {type: 'ocf:quorumd:disk', parameters: {wwid: naa.1}}\n"
+#define SERVER "      server: {command: /s, needs: disk}\n"
+#define BECAUSE "f:8:15: groups.db.start_at: expected wait, because "
+	refuses(DB "      server: {command: /s}\n",
+		BECAUSE "the group has no ocf:quorumd:disk; remove this key, or add a disk that each "
+			"resource other than an address needs");
+	refuses(DB DISK SERVER "      indirect: {command: /i, needs: server}\n"
+			       "      ip: {type: 'ocf:quorumd:address', parameters: {ip: 10.0.0.9}}\n"
+			       "      spare: {command: /p, wanted: offline}\n"
+			       "      cache: {command: /c}\n",
+		BECAUSE "cache does not need an ocf:quorumd:disk; remove this key, or name a disk in its "
+			"`needs`");
+	refuses(DB DISK SERVER "    after: web\n  idle: {script: /i}\n  web: {script: /w}\n",
+		BECAUSE "groups.db.after names web; remove this key, or that constraint");
+	refuses(DB DISK SERVER "  web: {script: /w, after: db}\n",
+		BECAUSE "groups.web.after names db; remove this key, or that constraint");
+	refuses(DB DISK SERVER "  web: {script: /w, apart: db}\n",
+		BECAUSE "groups.web.apart names db; remove this key, or that constraint");
+	refuses(DB DISK SERVER "  web: {script: /w, together: db}\n",
+		BECAUSE "groups.web.together names db; remove this key, or that constraint");
+	refuses(DB DISK SERVER "  web: {script: /w, mode: farm, after: db}\n",
+		BECAUSE "groups.web.after names db; remove this key, or that constraint");
+}
+
 static const struct unit_test TESTS[] = {
 	{"what is no class, or no seed, is refused", refuses_classes_and_seeds},
 	{"a priority is a word or a number", takes_priorities},
 	{"groups that must not share a node", takes_groups_that_are_apart},
 	{"groups that wait for each other are refused", refuses_circles},
 	{"groups that are together are not apart", refuses_contradictions},
+	{"what keeps a group from starting at the challenge is named",
+	 names_the_obstacle_to_a_start_at_the_challenge},
 	{"what names no other group is refused, with the place and the mend",
 	 refuses_what_names_no_other_group},
 };
