@@ -246,3 +246,15 @@ has_status_line() {
   tgt_wait 20 grep -x 'status 1' "$T/said"
   grep -E '^quorumctl: cluster restart: [a-z]+ is not restarted: .*cannot be reached.*\?$' "$T/said"
 }
+
+@test "maintenance off says that it waits for a node that is down" {
+  ctl 3 maintenance on --group web
+  node_stop 2 KILL
+  tgt_wait 30 sees 3 2
+  ctl 3 maintenance off beta >"$T/said" 2>&1 3>&- &
+  order=$!
+  tgt_wait 20 grep -x 'quorumctl: still waiting: beta is down, and has not confirmed that it supervises its groups again' "$T/said"
+  views_start 2
+  wait "$order"
+  [ "$(maintained)" = '' ]
+}

@@ -3,6 +3,7 @@
 
 #include "ctl.h"
 #include "document.h"
+#include "order/obstacle.h"
 
 #include <curl/curl.h>
 #include <quorumd/quorumd.h>
@@ -77,23 +78,10 @@ static size_t on_data(char *data, size_t size, size_t count, void *context)
 /* While an order waits for other nodes, the reason is printed on standard error. */
 struct progress {
 	const char *socket; /* as for qd_api_ask(); borrowed */
+	const char *path;   /* of the order; borrowed */
 	time_t next;	    /* CLOCK_MONOTONIC, seconds: when to poll again; 0: not begun */
-	char reported[512];
+	char reported[QD_VERB_WHY_MAX];
 };
-
-/* The warning about a configuration that does not reach everybody; "": there is none. */
-static const char *what_waits(const json_t *status)
-{
-	const json_t *warnings = json_object_get(status, "warnings");
-	for (size_t i = 0; i < json_array_size(warnings); i++) {
-		const json_t *w = json_array_get(warnings, i);
-		const char *code = json_string_value(json_object_get(w, "code"));
-		const char *text = json_string_value(json_object_get(w, "text"));
-		if (code != NULL && text != NULL && strcmp(code, "configuration") == 0)
-			return text;
-	}
-	return "";
-}
 
 static void poll_status(struct progress *p)
 {
@@ -101,8 +89,8 @@ static void poll_status(struct progress *p)
 	long http = 0;
 	if (qd_api_ask(p->socket, "/v1/status", NULL, &status, &http) != 0)
 		return;
-	const char *text = what_waits(status);
-	if (text[0] != '\0' && strncmp(text, p->reported, sizeof(p->reported) - 1) != 0) {
+	char text[QD_VERB_WHY_MAX];
+	if (qd_obstacle_find(status, p->path, text) && strcmp(text, p->reported) != 0) {
 		(void)snprintf(p->reported, sizeof(p->reported), "%s", text);
 		(void)fprintf(stderr, "quorumctl: still waiting: %s\n", text);
 	}
@@ -124,9 +112,9 @@ static int on_progress(void *context, curl_off_t to_get, curl_off_t got, curl_of
 	return 0;
 }
 
-static CURLcode report_progress(struct progress *p, CURL *curl, const char *socket)
+static CURLcode report_progress(struct progress *p, CURL *curl, const char *socket, const char *path)
 {
-	*p = (struct progress){.socket = socket};
+	*p = (struct progress){.socket = socket, .path = path};
 	CURLcode status = curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
 	if (status == CURLE_OK)
 		status = curl_easy_setopt(curl, CURLOPT_XFERINFODATA, p);
@@ -168,7 +156,7 @@ static int perform(const char *socket, const char *path, const char *body, struc
 	struct progress progress;
 	CURLcode status = set_up(curl, socket, path, body, a);
 	if (status == CURLE_OK && body != NULL)
-		status = report_progress(&progress, curl, socket);
+		status = report_progress(&progress, curl, socket, path);
 	if (status == CURLE_OK)
 		status = curl_easy_perform(curl);
 	if (status == CURLE_OK)
