@@ -381,7 +381,7 @@ deb: deps-build deps-deb
 	@cd $B/deb && lintian --fail-on error quorumd_*.changes && ls *.deb
 
 ## ansible: the role, on containers with the package of `make deb`
-.PHONY: ansible deps-ansible rpm deps-rpm
+.PHONY: ansible rpm
 ansible: deps-ansible
 	@tests/ansible/run
 
@@ -432,9 +432,10 @@ help:
 
 ## deps: install the Debian packages of packages.txt that are missing
 DEPS := deps-build deps-demo deps-test deps-rest deps-vm deps-deb deps-console deps-arm64
-.PHONY: $(DEPS) deps-templates deps-matrix deps-pacemaker
+ALL_DEPS := $(sort $(shell sed -n 's/^\([a-z0-9]*\):.*/deps-\1/p' packages.txt))
+.PHONY: $(ALL_DEPS)
 deps: $(DEPS)
-$(DEPS) deps-templates deps-matrix deps-pacemaker deps-ansible deps-rpm: deps-%:
+$(ALL_DEPS): deps-%:
 	@tools/deps.sh $*
 
 # For the lint of includes: each module with all that it uses.

@@ -47,3 +47,10 @@ program() {
   run -1 tests/cluster/run 'no case has these words'
   [ "$output" = 'cluster: 0 passed, 0 failed, 0 skipped' ]
 }
+
+@test "every target that installs packages has its rule" {
+  mapfile -t targets < <(grep -oE '\bdeps-[a-z0-9]+' Makefile | sort -u)
+  [ "${#targets[@]}" -gt 10 ]
+  run -0 env -u MAKEFLAGS -u MAKELEVEL make -n "${targets[@]}"
+  [ "$output" = "$(printf 'tools/deps.sh %s\n' "${targets[@]#deps-}")" ]
+}
