@@ -258,3 +258,10 @@ has_status_line() {
   wait "$order"
   [ "$(maintained)" = '' ]
 }
+
+@test "cluster stop goes on past a node that has just shut down" {
+  node_stop 3
+  tgt_wait 30 sees 1 2
+  run -0 ctl 1 cluster stop --yes
+  [[ $output == *'alpha: quorumd stops'* && $output == *'beta: quorumd stops'* ]]
+}

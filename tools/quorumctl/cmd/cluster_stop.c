@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorumctl cluster stop and cluster start: the whole site. */
-#include "order/stop_warning.h"
+#include "order/stop_check.h"
 #include "os/loop.h"
 #include "os/print.h"
 #include "tools/quorumctl/api.h"
@@ -97,7 +97,7 @@ static int stop_daemons(const struct qd_groups_ask *a, const json_t *nodes)
 		if (qd_prop_true(node, "self") == (i < json_array_size(nodes)))
 			continue;
 		const bool is_down = qd_prop_is(node, "state", "down");
-		status = is_down ? 0 : qd_ctl_node_order(a, name, "stop");
+		status = qd_stop_needs_order(node) ? qd_ctl_node_order(a, name, "stop") : 0;
 		char warning[QD_VERB_WHY_MAX];
 		const bool warns = status == 0 && qd_stop_warns(nodes, node, warning);
 		if (warns && a->json)

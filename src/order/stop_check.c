@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "order/stop_warning.h"
+#include "order/stop_check.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -7,6 +7,12 @@
 static json_int_t number(const json_t *node, const char *key)
 {
 	return json_integer_value(json_object_get(node, key));
+}
+
+bool qd_stop_needs_order(const json_t *node)
+{
+	const char *state = qd_text_at(node, "state");
+	return strcmp(state, "down") != 0 && strcmp(state, "leaving") != 0;
 }
 
 bool qd_stop_warns(const json_t *nodes, const json_t *node, char text[QD_VERB_WHY_MAX])
