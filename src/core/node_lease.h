@@ -11,6 +11,7 @@ struct qd_node_lease {
 	uint64_t epoch; /* of the view that this node is in; 0: none */
 	uint64_t members;
 	uint64_t silent;     /* nodes whose last report may be outdated */
+	uint64_t running;    /* other nodes that are heard, and say that something may run there */
 	uint64_t nodes;	     /* that are configured */
 	uint64_t paused;     /* nodes that start nothing */
 	uint64_t unfit;	     /* members that are chosen last */

@@ -332,6 +332,30 @@ bool qd_constraint_is_used(const struct qd_groups *g, const struct qd_group_slot
 	return false;
 }
 
+/* By the leader's last plan. A new leader's first one may not know yet, and none follows a node's end if all leave. */
+static bool is_shown_elsewhere(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	if (s->shown.is == QD_GROUP_IS_STUCK)
+		return false;
+	if (s->shown.node != 0)
+		return qd_set_has(g->lease.running, s->shown.node);
+	return (s->shown.why == QD_WHY_MOVES || s->shown.why == QD_WHY_UNREPORTED) &&
+	       (g->lease.running & s->owners) != 0;
+}
+
+bool qd_constraint_awaits_users(const struct qd_groups *g, const struct qd_group_slot *s)
+{
+	for (uint32_t i = qd_related_next(s, 0); i < g->count; i = qd_related_next(s, i + 1)) {
+		const struct qd_group_slot *user = &g->slots[i];
+		if (!is_known(user) || !is_after(user, s) || user->maintenance != 0)
+			continue;
+		if ((user->is != QD_GROUP_IS_STUCK && qd_group_member_is_running(g, user)) ||
+		    (s->farm == 0 && is_shown_elsewhere(g, user)))
+			return true;
+	}
+	return false;
+}
+
 static uint64_t node_set(uint32_t node)
 {
 	return node != 0 ? qd_set_of(node) : 0;

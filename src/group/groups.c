@@ -168,7 +168,9 @@ static void configure_maintenance(const struct qd_groups *g, struct qd_group_slo
 bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 {
 	const struct qd_table_group *groups = qd_table_groups(table);
+	struct qd_span users_spans[QD_GROUPS_MAX];
 	bool all = true;
+	qd_table_users_spans(table, users_spans);
 	for (uint32_t i = 0; i < g->count; i++)
 		g->slots[i].known = qd_table_find(table, g->slots[i].id) != NULL;
 	forget(g);
@@ -190,6 +192,7 @@ bool qd_groups_configure(struct qd_groups *g, const struct qd_table *table)
 		s->owners = qd_table_owners(&groups[i]);
 		s->farm = groups[i].farm;
 		s->retry_period = groups[i].retry_period;
+		s->users_span = users_spans[i];
 		s->failover_period = groups[i].failover_period;
 		s->failover_threshold = groups[i].failover_threshold;
 		s->failback = groups[i].failback;

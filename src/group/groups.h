@@ -161,6 +161,7 @@ struct qd_group_slot {
 	uint64_t owners;
 	uint8_t preferred[QD_OWNERS_MAX];
 	struct qd_span retry_period;
+	struct qd_span users_span; /* qd_table_users_spans() */
 	struct qd_span failover_period;
 	int64_t failover_threshold;
 	uint64_t digest;   /* qd_table_start_digest() */
@@ -208,7 +209,8 @@ struct qd_group_slot {
 	struct qd_mono halted_at; /* when its stop began, until it is harmless; else 0 */
 	struct qd_span stop_took; /* how long that took the last time; for reports */
 	enum qd_adoption adoption;
-	bool offered; /* an earlier quorumd has started it; for the log, which clears it */
+	bool offered;		    /* an earlier quorumd has started it; for the log, which clears it */
+	struct qd_mono users_until; /* a shutdown waits so long for its dependent groups; else 0 */
 	struct qd_mono banned_until;
 	bool status_sent;	   /* `is` and `token` were sent to the leader */
 	struct qd_group_msg shown; /* the leader's last plan for it, for reports */

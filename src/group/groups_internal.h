@@ -214,6 +214,8 @@ bool qd_constraint_will_be_based(const struct qd_groups *g, const struct qd_grou
 bool qd_constraint_is_blocked(const struct qd_groups *g, const struct qd_group_slot *s);
 /* A dependent group may still run, on a member or outside the view. */
 bool qd_constraint_is_used(const struct qd_groups *g, const struct qd_group_slot *s, struct qd_mono now);
+/* As a member knows it: a group that runs after this one has not stopped yet, and can be expected to. */
+bool qd_constraint_awaits_users(const struct qd_groups *g, const struct qd_group_slot *s);
 
 /* --- colocation.c: groups that are together */
 struct qd_colocation {

@@ -87,13 +87,35 @@ static bool awaits_decision(const struct qd_groups *groups, const struct qd_grou
 static bool pause_is_due(const struct qd_groups *groups, const struct qd_group_slot *slot)
 {
 	return slot->mine && slot->ordered && groups->lease.held == (slot->pause == QD_PAUSE_SUSPENDED) &&
-	       !qd_adoption_is_pending(groups, slot) && !awaits_decision(groups, slot);
+	       !qd_adoption_is_pending(groups, slot) && !awaits_decision(groups, slot) &&
+	       slot->users_until.ns == 0;
 }
 
 bool qd_group_member_is_due(const struct qd_groups *groups, const struct qd_group_slot *slot)
 {
 	return (slot->ordered != slot->mine || pause_is_due(groups, slot) || qd_evict_is_due(slot)) &&
 	       !qd_group_member_in_maintenance(groups, slot);
+}
+
+/* In a shutdown it serves on for the groups that run after it. The leader stops those, as for a drain.
+ * Returns until when it waits; 0: it does not. */
+static struct qd_mono serves_until(const struct qd_groups_context *context, const struct qd_group_slot *slot)
+{
+	const struct qd_node_lease *lease = &context->g->lease;
+	if (!lease->leaves || !QD_RULE(SHUTDOWN_USERS_FIRST))
+		return QD_MONO_ZERO;
+	const bool has_lease = lease->leased && !lease->ends && !lease->out && !lease->adopting &&
+			       slot->breaks == lease->breaks;
+	const bool serves = slot->mine && slot->ordered && slot->pause == QD_PAUSE_NONE &&
+			    !slot->repeats_order &&
+			    (slot->is == QD_GROUP_IS_ONLINE || slot->is == QD_GROUP_IS_PARTIAL);
+	const struct qd_mono until =
+		slot->users_until.ns != 0
+			? slot->users_until
+			: qd_mono_add(context->now, qd_span_add(slot->users_span, context->takeover));
+	const bool waits = has_lease && serves && qd_mono_before(context->now, until) &&
+			   qd_constraint_awaits_users(context->g, slot);
+	return waits ? until : QD_MONO_ZERO;
 }
 
 static void obey(struct qd_groups_context *context, struct qd_group_slot *slot)
@@ -122,7 +144,10 @@ static void obey(struct qd_groups_context *context, struct qd_group_slot *slot)
 	const bool lasts = qd_adoption_is_pending(context->g, slot) || (slot->suspends && !lease->leased);
 	const bool may_wait =
 		slot->ordered && lasts && !lease->leaves && !lease->out && QD_RULE(GROUP_SUSPENDS);
-	if (!(lease->held || may_wait) || !unbroken || !slot->known ||
+	const struct qd_mono users_until = serves_until(context, slot);
+	slot->status_sent = slot->status_sent && users_until.ns == slot->users_until.ns;
+	slot->users_until = users_until;
+	if (!(lease->held || may_wait || users_until.ns != 0) || !unbroken || !slot->known ||
 	    (lease->leader == 0 && !QD_RULE(GROUP_STAYS)))
 		slot->mine = false;
 	/* The order would start what is missing of it, before the leader can say that it is to stop. */

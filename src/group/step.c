@@ -43,6 +43,11 @@ static bool is_recovering(const struct qd_groups *g)
 	return false;
 }
 
+static struct qd_mono if_later(struct qd_mono at, struct qd_mono now)
+{
+	return qd_mono_before(now, at) ? at : QD_NEVER;
+}
+
 static struct qd_mono next_of(const struct qd_groups *g, struct qd_mono now)
 {
 	struct qd_mono at = g->lease.leads ? g->round_at : QD_NEVER;
@@ -64,6 +69,7 @@ static struct qd_mono next_of(const struct qd_groups *g, struct qd_mono now)
 			return QD_MONO_ZERO;
 		if (s->banned_until.ns != 0)
 			at = qd_mono_min(at, s->banned_until);
+		at = qd_mono_min(at, if_later(s->users_until, now));
 		const bool outside = s->shown.why == QD_WHY_OUTSIDE || s->shown.why == QD_WHY_USED ||
 				     s->shown.why == QD_WHY_TOGETHER || s->shown.why == QD_WHY_EARLY;
 		if (g->lease.leads && outside && qd_mono_before(now, g->lease.free_at))
@@ -99,11 +105,6 @@ static uint64_t state_digest(const struct qd_groups *g)
 	return digest;
 }
 
-static struct qd_mono if_later(struct qd_mono at, struct qd_mono now)
-{
-	return qd_mono_before(now, at) ? at : QD_NEVER;
-}
-
 /* Every time that a tick compares with the clock. */
 static struct qd_mono next_time(const struct qd_groups *g, struct qd_mono now)
 {
@@ -116,6 +117,7 @@ static struct qd_mono next_time(const struct qd_groups *g, struct qd_mono now)
 		if (slot->at_challenge)
 			at = qd_mono_min(at, if_later(qd_node_lease_challenged_at(&g->lease), now));
 		at = qd_mono_min(at, if_later(slot->banned_until, now));
+		at = qd_mono_min(at, if_later(slot->users_until, now));
 		at = qd_mono_min(at, if_later(slot->failovers.until, now));
 		at = qd_mono_min(at, if_later(slot->bans.stable_at, now));
 	}

@@ -235,27 +235,35 @@ static int64_t own_stop_ns(const struct qd_table *t, const struct qd_table_group
 	return sum;
 }
 
-struct qd_span qd_table_stop_span(const struct qd_table *t, const struct qd_groups_set *which)
+void qd_table_users_spans(const struct qd_table *t, struct qd_span spans[QD_GROUPS_MAX])
 {
 	const struct qd_table_group *groups = qd_table_groups(t);
-	int64_t waits_ns[QD_GROUPS_MAX] = {0}; /* for those that run after it */
 	bool grew = true;
+	for (uint32_t i = 0; i < t->group_count; i++)
+		spans[i] = QD_SPAN_ZERO;
 	for (uint32_t round = 0; grew && round < t->group_count; round++) {
 		grew = false;
 		for (uint32_t user = 0; user < t->group_count; user++) {
-			const int64_t done_ns = waits_ns[user] + own_stop_ns(t, &groups[user]);
+			const int64_t done_ns = spans[user].ns + own_stop_ns(t, &groups[user]);
 			for (uint32_t base = 0; base < t->group_count; base++) {
 				if (!qd_groups_set_has(&groups[user].after, base) ||
-				    waits_ns[base] >= done_ns)
+				    spans[base].ns >= done_ns)
 					continue;
-				waits_ns[base] = done_ns;
+				spans[base].ns = done_ns;
 				grew = true;
 			}
 		}
 	}
+}
+
+struct qd_span qd_table_stop_span(const struct qd_table *t, const struct qd_groups_set *which)
+{
+	const struct qd_table_group *groups = qd_table_groups(t);
+	struct qd_span users[QD_GROUPS_MAX];
 	struct qd_span longest = QD_SPAN_ZERO;
+	qd_table_users_spans(t, users);
 	for (uint32_t i = 0; i < t->group_count; i++) {
-		const int64_t done_ns = waits_ns[i] + own_stop_ns(t, &groups[i]);
+		const int64_t done_ns = users[i].ns + own_stop_ns(t, &groups[i]);
 		if ((which == NULL || qd_groups_set_has(which, i)) && done_ns > longest.ns)
 			longest.ns = done_ns;
 	}

@@ -199,6 +199,8 @@ bool qd_table_starts_at_challenge(const struct qd_table *t, const struct qd_tabl
 const struct qd_table_resource *qd_table_unsuspendable(const struct qd_table *t,
 						       const struct qd_table_group *g);
 
+/* For each group, the longest that stopping those that run after it may take. */
+void qd_table_users_spans(const struct qd_table *t, struct qd_span spans[QD_GROUPS_MAX]);
 /* The longest that stopping these may take (NULL: all): first the groups that run after one, then its resources, one by one. */
 struct qd_span qd_table_stop_span(const struct qd_table *t, const struct qd_groups_set *which);
 

@@ -323,6 +323,35 @@ void constraints_check(struct sim *s, const struct sim_machine *m, uint32_t grou
 	}
 }
 
+/* It is whole there, has been for so long that every node knows, and nobody has told it to stop. */
+static bool is_settled(const struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	const struct sim_copy *copy = &m->supervisor.list[group];
+	const uint64_t since = s->c.groups.online_t[group];
+	return since != SIM_NEVER && s->t - since > LATE_S * SIM_S &&
+	       s->c.groups.machine[group] == m->index && m->process && copy->life == m->life &&
+	       copy->is_whole && counts(s, m, group);
+}
+
+/* A node that shuts down under a lease stops no group while one that runs after it still serves in its view. */
+void constraints_check_halt(struct sim *s, const struct sim_machine *m, uint32_t group)
+{
+	const struct qd_node_lease *lease = &m->groups.lease;
+	if (!lease->leaves || !lease->leased || lease->ends || lease->out || !is_settled(s, m, group) ||
+	    host_local(s, m) >= qd_mono_add(m->node.cluster.leaving_since, m->node.config.times.takeover).ns)
+		return;
+	for (uint32_t i = 0; i < s->c.groups.count && !s->failed; i++) {
+		const struct sim_machine *other = &s->machines[s->c.groups.machine[i]];
+		const bool uses = is_after(s, i, group) || (is_after_instance(s, i, group) && other == m);
+		if (uses && is_settled(s, other, i) && counts(s, m, i) &&
+		    (other == m || qd_set_has(lease->members & m->node.cluster.hears, other->node_id)))
+			sim_fail(s,
+				 "G12: machine %" PRIu32 " shuts down group %" PRIu32 " under group %" PRIu32
+				 " on machine %" PRIu32,
+				 m->index, group, i, other->index);
+	}
+}
+
 /* ------------------------------------------------ after healing */
 
 /* Who leads, if anybody does. */

@@ -293,6 +293,7 @@ void supervisor_order(struct sim *s, struct sim_machine *m, const struct qd_acti
 		once_note_resumption(s, m, group, order.token);
 	} else if (a->kind == QD_ACTION_HALT && !a->u.run.pause) {
 		suspension_check_halt(s, m, group);
+		constraints_check_halt(s, m, group);
 		moves_trap(s, m, group);
 	}
 	if (a->kind == QD_ACTION_RUN)

@@ -378,6 +378,7 @@ void constraints_draw(struct sim *s);
 void constraints_print_plan(const struct sim *s);
 void constraints_fill(const struct sim *s, struct qd_table_group *groups, uint32_t count);
 void constraints_note(struct sim *s, uint32_t group); /* it may be online no more */
+void constraints_check_halt(struct sim *s, const struct sim_machine *m, uint32_t group);
 void constraints_note_step(struct sim *s, const struct sim_machine *m);
 struct qd_ties constraints_ties(const struct sim *s, uint32_t group);
 /* By group: adds those that may be stopped because these stop or start. */

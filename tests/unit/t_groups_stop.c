@@ -87,7 +87,96 @@ static void an_end_overtaken_by_a_stop_counts(void)
 	UNIT_OK(!qd_group_member_runs(&groups));
 }
 
+/* Node 2 runs db, and shuts down. The leader shows app, which runs after db, on node 1. */
+struct shutdown {
+	struct qd_groups_context context;
+	struct qd_group_slot *db, *app;
+};
+
+static struct shutdown shut_down(void)
+{
+	static struct group_table t;
+	static struct qd_actions out;
+	group_table_begin(&t);
+	(void)group_table_group(&t, "db");
+	(void)group_table_script(&t, "one", "/a", "");
+	qd_groups_set_add(&group_table_group(&t, "app")->after, 0);
+	group_table_script(&t, "one", "/a", "")->rule.terminate_timeout = qd_span_ms(1000);
+	struct qd_table *table = group_table_make(&t);
+	qd_groups_init(&groups, 2);
+	UNIT_OK(qd_groups_configure(&groups, table));
+	free(table);
+	const struct shutdown s = {{.g = &groups, .now = {1000}, .takeover = qd_span_ms(10000), .out = &out},
+				   qd_groups_find(&groups, qd_group_id("db")),
+				   qd_groups_find(&groups, qd_group_id("app"))};
+	qd_assert(s.db != NULL && s.app != NULL);
+	out.count = 0;
+	groups.lease =
+		(struct qd_node_lease){.running = qd_set_of(1), .leader = 1, .leased = true, .leaves = true};
+	s.db->mine = s.db->ordered = s.db->status_sent = true;
+	s.db->is = QD_GROUP_IS_ONLINE;
+	s.app->is = QD_GROUP_IS_OFFLINE;
+	s.app->shown = (struct qd_group_msg){.node = 1, .is = QD_GROUP_IS_ONLINE};
+	return s;
+}
+
+static bool serves(struct shutdown *s)
+{
+	qd_group_member_obey(&s->context);
+	UNIT_OK(!qd_group_member_is_due(&groups, s->db));
+	return s->db->ordered;
+}
+
+static void a_shutdown_stops_dependents_first(void)
+{
+	struct shutdown s = shut_down();
+	UNIT_OK(serves(&s) && !s.db->status_sent);
+	const struct qd_group_msg report = qd_group_member_status(&s.context, s.db);
+	UNIT_OK(report.is == QD_GROUP_IS_ONLINE && report.why == QD_WHY_LEAVES);
+	UNIT_EQUAL(s.context.out->count, 0);
+	s.app->shown = (struct qd_group_msg){.why = QD_WHY_UNREPORTED};
+	UNIT_OK(serves(&s));
+	s.app->shown = (struct qd_group_msg){.why = QD_WHY_MOVES};
+	UNIT_OK(serves(&s));
+	s.app->shown = (struct qd_group_msg){.why = QD_WHY_AFTER};
+	UNIT_OK(!serves(&s));
+}
+
+static void a_shutdown_does_not_wait_in_vain(void)
+{
+	unit_case("longer than the dependent's limits, and T");
+	struct shutdown s = shut_down();
+	UNIT_OK(serves(&s));
+	s.context.now = qd_mono_add(s.context.now, qd_span_ms(GROUP_TABLE_TIMEOUT_MS + 1000 + 9999));
+	UNIT_OK(serves(&s));
+	s.context.now = qd_mono_add(s.context.now, qd_span_ms(1));
+	UNIT_OK(!serves(&s));
+	unit_case("for a stuck one");
+	s = shut_down();
+	s.app->shown = (struct qd_group_msg){.is = QD_GROUP_IS_STUCK, .why = QD_WHY_MOVES};
+	UNIT_OK(!serves(&s));
+	unit_case("for one in maintenance");
+	s = shut_down();
+	s.app->maintenance = 1;
+	UNIT_OK(!serves(&s));
+	unit_case("for one on a node that has ended, or is not heard");
+	s = shut_down();
+	groups.lease.running = 0;
+	UNIT_OK(!serves(&s));
+	s = shut_down();
+	groups.lease.running = 0;
+	s.app->shown = (struct qd_group_msg){.why = QD_WHY_MOVES};
+	UNIT_OK(!serves(&s));
+	unit_case("beyond the lease");
+	s = shut_down();
+	UNIT_OK(serves(&s));
+	groups.lease.ends = true;
+	UNIT_OK(!serves(&s));
+}
+
 static const struct unit_test TESTS[] = {
+	{"a shutdown stops a group after those that run after it", a_shutdown_stops_dependents_first},
+	{"a shutdown does not wait for a dependent group in vain", a_shutdown_does_not_wait_in_vain},
 	{"a shutdown waits for the times of what is here, and of what runs after that",
 	 a_shutdown_waits_for_what_is_here},
 	{"the end of the last start counts, though a stop was ordered since",

@@ -4,6 +4,17 @@
 #include "core/membership/internal.h"
 #include "core/node.h"
 
+static uint64_t find_running(const struct qd_cluster *c)
+{
+	const uint64_t others = c->hears & ~qd_set_of(c->config.node_id);
+	uint64_t running = 0;
+	for (uint32_t id = qd_set_first(others); id != 0; id = qd_set_next(others, id)) {
+		const struct qd_member *m = &c->members[id - 1];
+		running |= !m->left && (m->news.flags & QD_NEWS_RUNS) != 0 ? qd_set_of(id) : 0;
+	}
+	return running;
+}
+
 void qd_node_lease_of_views(const struct qd_cluster *c, struct qd_mono now, bool stops,
 			    struct qd_node_lease *out)
 {
@@ -91,6 +102,7 @@ void qd_node_lease_get(const struct qd_node *n, struct qd_node_lease *out)
 	qd_node_lease_of_views(&n->cluster, n->now,
 			       state == QD_GROUP_STOPPING || state == QD_GROUP_UNKNOWN || n->leftovers, out);
 	out->silent = n->config.has_cluster ? find_silent(n, out) : 0;
+	out->running = n->config.has_cluster ? find_running(&n->cluster) : 0;
 	out->stop_time = stop_time(n, out->free_at);
 	out->expires_at = expiry(&n->config.times, out->free_at);
 	out->adopting = n->adopting;
