@@ -68,37 +68,50 @@ uint64_t qd_table_needs(const struct qd_table *t, const struct qd_table_group *g
 	return needs;
 }
 
-bool qd_table_is_keyed(const struct qd_table *t, const struct qd_table_group *g)
+const struct qd_table_resource *qd_table_unkeyed(const struct qd_table *t, const struct qd_table_group *g)
 {
 	const struct qd_table_resource *all = &qd_table_resources(t)[g->first];
 	const uint64_t disks = disks_of(t, g);
-	for (uint32_t i = 0; i < g->count && disks != 0 && QD_RULE(RESUME_KEYED_ALL); i++) {
+	for (uint32_t i = 0; i < g->count && QD_RULE(RESUME_KEYED_ALL); i++) {
 		const bool is_address =
 			all[i].kind == QD_AGENT_OCF && all[i].rule.suspend_by == QD_SUSPEND_AGENT;
 		if (((qd_table_needs(t, g, i) | UINT64_C(1) << i) & disks) == 0 && !is_address &&
 		    all[i].rule.off == 0)
-			return false;
+			return &all[i];
 	}
-	return disks != 0;
+	return NULL;
 }
 
-static bool is_related(const struct qd_table *t, const struct qd_table_group *g)
+bool qd_table_is_keyed(const struct qd_table *t, const struct qd_table_group *g)
 {
-	const uint32_t index = (uint32_t)(g - qd_table_groups(t));
+	return disks_of(t, g) != 0 && qd_table_unkeyed(t, g) == NULL;
+}
+
+const char *qd_table_constraint(const struct qd_table *t, const struct qd_table_group *from,
+				const struct qd_table_group *to)
+{
+	const uint32_t index = (uint32_t)(to - qd_table_groups(t));
+	if (qd_groups_set_has(&from->after, index))
+		return "after";
+	if (qd_groups_set_has(&from->apart, index))
+		return "apart";
+	return qd_groups_set_has(&from->together, index) ? "together" : NULL;
+}
+
+const struct qd_table_group *qd_table_related(const struct qd_table *t, const struct qd_table_group *g)
+{
 	for (uint32_t i = 0; i < t->group_count; i++) {
 		const struct qd_table_group *other = &qd_table_groups(t)[i];
-		if (qd_groups_set_has(&g->after, i) || qd_groups_set_has(&other->after, index) ||
-		    qd_groups_set_has(&g->apart, i) || qd_groups_set_has(&other->apart, index) ||
-		    qd_groups_set_has(&g->together, i) || qd_groups_set_has(&other->together, index))
-			return true;
+		if (qd_table_constraint(t, g, other) != NULL || qd_table_constraint(t, other, g) != NULL)
+			return other;
 	}
-	return false;
+	return NULL;
 }
 
 bool qd_table_starts_at_challenge(const struct qd_table *t, const struct qd_table_group *g)
 {
 	return g->at_challenge != 0 && (qd_table_is_keyed(t, g) || !QD_RULE(CHALLENGE_KEYED)) &&
-	       qd_table_unsuspendable(t, g) == NULL && !is_related(t, g);
+	       qd_table_unsuspendable(t, g) == NULL && qd_table_related(t, g) == NULL;
 }
 
 const struct qd_table_resource *qd_table_unsuspendable(const struct qd_table *t,

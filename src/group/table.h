@@ -188,8 +188,16 @@ uint64_t qd_table_needs(const struct qd_table *t, const struct qd_table_group *g
 /* Something of it is behind a disk. */
 bool qd_table_recovers(const struct qd_table *t, const struct qd_table_group *g);
 
+/* The first resource other than an address that starts without a disk; NULL: there is none. */
+const struct qd_table_resource *qd_table_unkeyed(const struct qd_table *t, const struct qd_table_group *g);
 /* It has disks, and nothing but an address starts without one. So their keys show whether it has run elsewhere. */
 bool qd_table_is_keyed(const struct qd_table *t, const struct qd_table_group *g);
+
+/* The key of the constraint by which `from` names `to`; NULL: none does. */
+const char *qd_table_constraint(const struct qd_table *t, const struct qd_table_group *from,
+				const struct qd_table_group *to);
+/* The first group that it names in a constraint, or that names it; NULL: there is none. */
+const struct qd_table_group *qd_table_related(const struct qd_table *t, const struct qd_table_group *g);
 
 /* After the loss of its owner it starts without that node's time for a stop. So it must be keyed, suspendable, and
  * related to no other group. */

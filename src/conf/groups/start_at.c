@@ -14,49 +14,19 @@ void qd_start_at_read(struct qd_group_read *r, const struct qd_group_map *m, str
 	r->farms[g - r->groups].start_at = node;
 }
 
-/* Of a group with disks that is not qd_table_is_keyed(): the first resource that starts without one. */
-static const char *unkeyed(const struct qd_table *t, const struct qd_table_group *g)
-{
-	const struct qd_table_resource *all = &qd_table_resources(t)[g->first];
-	const uint64_t disks = qd_table_ties(t, g).disks;
-	uint32_t i = 0;
-	for (; i < g->count; i++) {
-		const bool is_address =
-			all[i].kind == QD_AGENT_OCF && all[i].rule.suspend_by == QD_SUSPEND_AGENT;
-		if (!is_address && all[i].rule.off == 0 &&
-		    ((qd_table_needs(t, g, i) | UINT64_C(1) << i) & disks) == 0)
-			break;
-	}
-	qd_assert(i < g->count);
-	return qd_table_text(t, all[i].name);
-}
-
-/* The key by which `from` names `to`; NULL: none does. */
-static const char *constraint(const struct qd_table *t, const struct qd_table_group *from,
-			      const struct qd_table_group *to)
-{
-	const uint32_t index = (uint32_t)(to - qd_table_groups(t));
-	return qd_groups_set_has(&from->after, index)	   ? "after"
-	       : qd_groups_set_has(&from->apart, index)	   ? "apart"
-	       : qd_groups_set_has(&from->together, index) ? "together"
-							   : NULL;
-}
-
 /* Of a group that is related to another one: the first such constraint, whichever of the two has it. */
 static void refuse_related(struct qd_group_read *r, const struct qd_table *t, const struct qd_table_group *g,
 			   struct qd_conf_mark mark)
 {
-	const struct qd_table_group *other = qd_table_groups(t), *end = other + t->group_count;
-	while (other < end && constraint(t, g, other) == NULL && constraint(t, other, g) == NULL)
-		other++;
-	qd_assert(other < end);
-	const bool is_own = constraint(t, g, other) != NULL;
+	const struct qd_table_group *other = qd_table_related(t, g);
+	qd_assert(other != NULL);
+	const bool is_own = qd_table_constraint(t, g, other) != NULL;
 	const struct qd_table_group *from = is_own ? g : other, *to = is_own ? other : g;
 	qd_conf_tree_message(
 		r->tree, mark,
 		"groups.%s.start_at: expected wait, because groups.%s.%s names %s; remove this key, "
 		"or that constraint",
-		qd_table_text(t, g->name), qd_table_key(t, from), constraint(t, from, to),
+		qd_table_text(t, g->name), qd_table_key(t, from), qd_table_constraint(t, from, to),
 		qd_table_key(t, to));
 }
 
@@ -64,6 +34,7 @@ static void refuse(struct qd_group_read *r, const struct qd_table *t, const stru
 		   const yaml_node_t *at)
 {
 	const struct qd_table_resource *stopped = qd_table_unsuspendable(t, g);
+	const struct qd_table_resource *unkeyed = qd_table_unkeyed(t, g);
 	const char *name = qd_table_text(t, g->name);
 	const struct qd_conf_mark mark = qd_conf_tree_mark(r->tree, at);
 	if (stopped != NULL)
@@ -78,12 +49,12 @@ static void refuse(struct qd_group_read *r, const struct qd_table *t, const stru
 			"groups.%s.start_at: expected wait, because the group has no ocf:quorumd:disk; "
 			"remove this key, or add a disk that each resource other than an address needs",
 			name);
-	else if (!qd_table_is_keyed(t, g))
+	else if (unkeyed != NULL)
 		qd_conf_tree_message(
 			r->tree, mark,
 			"groups.%s.start_at: expected wait, because %s does not need an ocf:quorumd:disk; "
 			"remove this key, or name a disk in its `needs`",
-			name, unkeyed(t, g));
+			name, qd_table_text(t, unkeyed->name));
 	else
 		refuse_related(r, t, g, mark);
 }
