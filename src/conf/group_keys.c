@@ -76,7 +76,8 @@ static const struct qd_group_key_rule keys[QD_KEY_COUNT] = {
 		"Groups that must be online, on any node, for this one to run.\n"
 		"Of a farm, the instance on the same node must be online.\n"
 		"This group stops before any of them moves or stops.\n"
-		"If one of their resources restarts in place, it stops at the same time."},
+		"If one of their resources restarts in place, it stops at the same time.\n"
+		"A group in maintenance counts as online, even if its node is down."},
 	[QD_KEY_MAINTENANCE] = {"maintenance", QD_VALUE_OTHER, 0, 0, 0, 0,
 		"a name or an id of `nodes`, or ending and that; of a farm a list of these", "none",
 		"The node on which the group is in maintenance: it keeps running there without\n.Nm quorumd\n"
