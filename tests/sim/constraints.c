@@ -323,7 +323,7 @@ void constraints_check(struct sim *s, const struct sim_machine *m, uint32_t grou
 	}
 }
 
-/* It is whole there, has been for so long that every node knows, and nobody has told it to stop. */
+/* It is whole there, and has been online for so long that every node knows. */
 static bool is_settled(const struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct sim_copy *copy = &m->supervisor.list[group];
