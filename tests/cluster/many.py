@@ -121,8 +121,7 @@ class Machine(cluster.Node):
         shutil.rmtree(os.path.join(self.folder, 'state'))
         os.mkdir(os.path.join(self.folder, 'state'))
         self.configure(text)
-        done = subprocess.run([cluster.program('quorumctl', self.programs), 'cluster', 'create',
-                               os.path.join(self.folder, 'quorumd.yaml')],
+        done = subprocess.run([*self.quorumctl(), 'cluster', 'create', os.path.join(self.folder, 'quorumd.yaml')],
                               stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
         if done.returncode != 0:
             raise Unexpected('quorumctl cluster create: %s' % (done.stderr or done.stdout).strip())
@@ -148,17 +147,20 @@ class Machine(cluster.Node):
         return subprocess.run(['nsenter', '--mount=/proc/%d/ns/mnt' % self.process.pid, *command],
                               stdin=subprocess.DEVNULL, capture_output=True, check=False).returncode == 0
 
+    def quorumctl(self):
+        """In the node's network: some commands log in to the quorum disk."""
+        return [*self.space.within(), cluster.program('quorumctl', self.programs)]
+
     def ctl(self, *words, limit_s=30):
         """quorumctl on this node: (exit status, what it said)."""
-        done = subprocess.run([cluster.program('quorumctl', self.programs), *words, '--socket',
-                               os.path.join(self.folder, 'run', 'api.sock')], stdin=subprocess.DEVNULL,
-                              capture_output=True, text=True, check=False, timeout=limit_s)
+        done = subprocess.run([*self.quorumctl(), *words, '--socket', os.path.join(self.folder, 'run', 'api.sock')],
+                              stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False, timeout=limit_s)
         return done.returncode, (done.stdout + done.stderr).strip()
 
     def ask(self, *words):
         """quorumctl, without waiting for what it says."""
         self.rig.asking.append(subprocess.Popen(
-            [cluster.program('quorumctl', self.programs), *words, '--socket', os.path.join(self.folder, 'run', 'api.sock')],
+            [*self.quorumctl(), *words, '--socket', os.path.join(self.folder, 'run', 'api.sock')],
             stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
             preexec_fn=machine.end_with_parent))
 
@@ -343,7 +345,7 @@ class Many(cluster.Rig):
             script.write('#!/bin/sh\nexec "%s/$QUORUMD_NODE/service" "$1"\n' % self.folder)
         os.chmod(os.path.join(self.folder, 'service'), 0o755)
         if plan.disk:
-            self.target = self.make_target()
+            self.start_target()
         if plan.witness:
             self.witness = Share(self) if plan.share else Witness(self)
             self.witness.start()
@@ -358,13 +360,12 @@ class Many(cluster.Rig):
         """What to put in front of a node's command, for mounts of its own."""
         return binding(self.witness.folder, self.witness.mount) if self.plan.share else []
 
-    def make_target(self):
-        target = cluster.Target(self.folder, host=self.networks.address(STORAGE, TARGET), port=TARGET_PORT,
-                                within=self.networks.spaces[TARGET].within())
-        target.programs = self.plan.programs
-        target.start()
-        target.format()
-        return target
+    def start_target(self):
+        self.target = cluster.Target(self.folder, host=self.networks.address(STORAGE, TARGET), port=TARGET_PORT,
+                                     within=self.networks.spaces[TARGET].within())
+        self.target.programs = self.plan.programs
+        self.target.start()
+        self.target.format()
 
     def keygen(self, path):
         done = subprocess.run([cluster.program('quorumctl', self.plan.programs), 'keygen', path], stdin=subprocess.DEVNULL,

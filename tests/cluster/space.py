@@ -9,6 +9,8 @@ import os
 import subprocess
 import threading
 
+from rig import wait_for
+
 NEW_NETWORK = 0x40000000  # CLONE_NEWNET
 LIBC = ctypes.CDLL(None, use_errno=True)
 
@@ -52,6 +54,12 @@ class Space:
     def ip(self, *lines):
         asked([*self.within(), 'ip', '-batch', '-'], ''.join(line + '\n' for line in lines))
 
+    def wait_addresses(self, addresses, family):
+        """Until they are this host's. The kernel adds the local route of an IPv6 address later, even with `nodad`, and a
+        connection that is opened before fails after 3 s."""
+        routes = [*self.within(), 'ip', '-%d' % family, 'route', 'show', 'table', 'local', 'type', 'local']
+        wait_for(lambda: addresses <= set(asked(routes, '').split()), 20000, 'routes to ' + ', '.join(sorted(addresses)))
+
     def nft(self, *lines):
         """All lines or none, at once."""
         return asked([*self.within(), 'nft', '-f', '-'], ''.join(line + '\n' for line in lines))
@@ -90,6 +98,7 @@ class Networks:
                  *('addr add %s/%d dev %s%s' % (self.address(n, host), *((64, n, ' nodad') if self.family == 6 else
                                                                          (24, n, ''))) for n in places),
                  *('link set %s up' % n for n in places))
+        space.wait_addresses({self.address(n, host) for n in places}, self.family)
 
     @staticmethod
     def port(network, host):

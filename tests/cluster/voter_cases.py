@@ -26,9 +26,13 @@ class Twin(cluster.Target):
         self.control = str(int(self.control) + 1)
         if copy:
             shutil.copy(rig.target.file(), self.file())
-        self.start()
-        if not copy:
-            self.format()
+        try:
+            self.start()
+            if not copy:
+                self.format()
+        except BaseException:
+            self.close()
+            raise
 
     def show(self, node):
         """What the node finds at the URL of the quorum disk from now on, when it logs in."""
