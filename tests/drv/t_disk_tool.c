@@ -3,6 +3,7 @@
 #include "scsi/disk_iscsi.h"
 #include "scsi/disk_tool.h"
 #include "os/loop.h"
+#include "drv/netns.h"
 #include "drv/rig.h"
 #include "quorumd/errors.h"
 
@@ -219,9 +220,6 @@ static void what_is_not_there(void)
 	u.port = rig_free_port();
 	CHECK(try_open(&u, RIG_LIMIT_MS) == -QD_ERR_UNREACHABLE);
 	u = t;
-	(void)snprintf(u.host, sizeof u.host, "no-such-host.invalid");
-	CHECK(try_open(&u, RIG_LIMIT_MS) == -QD_ERR_NOT_FOUND);
-	u = t;
 	(void)snprintf(u.target, sizeof u.target, "iqn.2026-11.test.quorumd:nowhere");
 	CHECK(try_open(&u, RIG_LIMIT_MS) == -QD_ERR_PROTOCOL);
 	u = t;
@@ -231,11 +229,26 @@ static void what_is_not_there(void)
 	uint8_t sector[512];
 	CHECK(qd_disk_tool_read(tool, 5, 1, sector) == QD_OUTCOME_NO_LUN);
 	qd_disk_tool_close(tool);
-	/* 192.0.2.0/24 is for documentation: nobody answers, or there is no route */
-	u = t;
-	(void)snprintf(u.host, sizeof u.host, "192.0.2.1");
-	int rc = try_open(&u, 300);
-	CHECK(rc == -QD_ERR_TIMEOUT || rc == -QD_ERR_UNREACHABLE);
+}
+
+static void a_host_that_is_not_there(void)
+{
+	struct qd_iscsi_target t;
+	rig_target(&(struct rig_lun){0}, "a", &t);
+	struct netns ns[2];
+	if (!netns_open(ns, 2))
+		return;
+	netns_join(&ns[0], &ns[1], "v");
+	netns_do(&ns[0], "ip addr add 10.7.0.1/24 dev v");
+	netns_enter(&ns[0]);
+	(void)snprintf(t.host, sizeof t.host, "no-such-host.invalid");
+	CHECK(try_open(&t, RIG_LIMIT_MS) == -QD_ERR_NOT_FOUND);
+	(void)snprintf(t.host, sizeof t.host, "10.7.0.2"); /* nobody answers */
+	CHECK(try_open(&t, 300) == -QD_ERR_TIMEOUT);
+	(void)snprintf(t.host, sizeof t.host, "10.8.0.2"); /* no route */
+	CHECK(try_open(&t, RIG_LIMIT_MS) == -QD_ERR_UNREACHABLE);
+	netns_enter(NULL);
+	netns_close(ns, 2);
 }
 
 static void a_silent_target_is_given_up(void)
@@ -269,7 +282,8 @@ int main(int argc, char **argv)
 		{"mutual CHAP is demanded and given, and not got round", mutual_chap_is_demanded_and_given},
 		{"digests are agreed on or refused", digests},
 		{"a portal may be an IPv6 address", ipv6_portal},
-		{"no portal, no name, no target, no LUN: each says so", what_is_not_there},
+		{"no portal, no target, no LUN: each says so", what_is_not_there},
+		{"a host without an address, an answer or a route", a_host_that_is_not_there},
 		{"a silent target is given up at the deadline", a_silent_target_is_given_up},
 	};
 	return rig_main("t_disk_tool", tests, sizeof tests / sizeof tests[0], argc, argv);
