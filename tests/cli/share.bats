@@ -189,7 +189,8 @@ asked_at_least() {
   tgt_wait 30 in_log 3 "witness.share: .*another start of this node is at work there: another machine has its id and key"
   # the other one goes on asking for the lock
   tgt_wait 60 asked_at_least 3 $(($(field 3 '[.witness.ways[].asked] | add') + 10))
-  [ "$(field "$AT" '[.view.epoch, .quorum.votes_present, .witness.record.epoch] | tostring')" = "$before" ]
+  cat "$BATS_TEST_TMPDIR/n$AT/log" # shown on failure: a disk that stalls takes the vote away, too
+  diff <(echo "$before") <(field "$AT" '[.view.epoch, .quorum.votes_present, .witness.record.epoch] | tostring')
   holds "$AT"
   quorate_is 3 false
   run ctl 3 witness status
