@@ -387,6 +387,7 @@
 	X(PROOF_REPEATED, "M.4", "a proof round that has lost a packet renews no lease")                     \
 	X(LOSSY_LEFT_OUT, "M.2", "a sound node is left out for one whose links lose packets")                \
 	X(LOSSY_SUSPECTED, "M.8", "a node is blamed for its losses only once they have a history")           \
+	X(LOSSY_FORGETS_GONE, "M.8", "a node is held out for its link to a member that has gone")            \
 	X(LOSSY_EXCLUDES_NOBODY, "M.8",                                                                      \
 	  "a leader whose links lose packets excludes a node that others hear")                              \
 	X(LOSSY_STAYS_OUT, "M.8", "a node whose links lose packets joins again and again")                   \

@@ -287,7 +287,46 @@ static void answer_overtakes_news(void)
 	vw_free(w);
 }
 
+static bool has_node_3(const struct vw *w)
+{
+	const uint32_t leader = vw_leader(w);
+	return leader != 0 && qd_set_has(w->node[leader].core.cluster.stored.installed.members, 3) &&
+	       w->node[3].core.cluster.stored.installed.epoch ==
+		       w->node[leader].core.cluster.stored.installed.epoch;
+}
+
+/* Node 2 shuts down or dies while node 3 is cut off. */
+static void returns_to_fewer(uint32_t nodes, bool dies, int64_t cut_ms)
+{
+	unit_case("%u nodes, one %s, a cut of %d ms", nodes, dies ? "dies" : "leaves", (int)cut_ms);
+	struct vw *w = vw_settled(nodes, QD_MODEL_NODE_MAJORITY, true);
+	if (!dies) {
+		vw_serve(w, 2);
+		w->node[2].stop_ms = 2000;
+		vw_shut_down(w, 2);
+		vw_run(w, 1000);
+	}
+	vw_isolate(w, 3, true);
+	if (dies)
+		vw_kill(w, 2);
+	vw_run(w, cut_ms);
+	vw_isolate(w, 3, false);
+	UNIT_OK(vw_until(w, has_node_3, 2000));
+	vw_free(w);
+}
+
+static void gone_member_blames_nobody(void)
+{
+	for (int64_t cut_ms = 4000; cut_ms <= 6000; cut_ms += 200) {
+		returns_to_fewer(3, false, cut_ms);
+		returns_to_fewer(5, false, cut_ms);
+		returns_to_fewer(5, true, cut_ms);
+	}
+}
+
 static const struct unit_test TESTS[] = {
+	{"a node that was cut off is not held out for a member that has gone meanwhile",
+	 gone_member_blames_nobody},
 	{"no reset while a node outside the view has a stuck stop, too", same_symptom_outside_the_view},
 	{"a leader without memory leads on while a group of it cannot leave", leader_keeps_what_cannot_leave},
 	{"a reset does not wait for a group that the stuck one runs after", drain_waits_for_no_base},

@@ -163,13 +163,23 @@ static bool stays_out(const struct qd_cluster *c)
 	       QD_RULE(LOSSY_STAYS_OUT);
 }
 
+/* The members that a node with sound links would be in touch with. One that none of its peers hears, or that was last
+ * heard leaving, is gone. A node without a peer cannot tell. */
+static uint64_t within_reach(const struct qd_cluster *c)
+{
+	const uint64_t members = c->stored.installed.members, peers = in_touch(c);
+	if (qd_set_count(peers) == 1 || !QD_RULE(LOSSY_FORGETS_GONE))
+		return members;
+	const uint64_t unheard = members & ~c->hears;
+	return members & ~(unheard & ~heard_by(c, peers)) & ~qd_unfit_flagged(c, unheard, QD_NEWS_LEAVING);
+}
+
 /* A link can go down before there is a history. Then the end without a whole link takes the blame. */
 static bool is_suspect(const struct qd_cluster *c)
 {
-	const uint64_t members = c->stored.installed.members;
-	return c->losses.whole == 0 && qd_set_count(members) > 2 && c->state != QD_CLUSTER_LEFT &&
-	       (c->flags & QD_NEWS_JOINING) == 0 && !qd_set_contains(in_touch(c), members) &&
-	       QD_RULE(LOSSY_SUSPECTED);
+	return c->losses.whole == 0 && qd_set_count(c->stored.installed.members) > 2 &&
+	       c->state != QD_CLUSTER_LEFT && (c->flags & QD_NEWS_JOINING) == 0 &&
+	       !qd_set_contains(in_touch(c), within_reach(c)) && QD_RULE(LOSSY_SUSPECTED);
 }
 
 uint32_t qd_unfit_flags(const struct qd_cluster *c)
