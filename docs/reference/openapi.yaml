@@ -1427,7 +1427,7 @@ components:
         farm: {type: [string, "null"], description: The farm that it is an instance of.}
         standby:
           type: [object, "null"]
-          description: The other possible owners, by the answer of their standby probes.
+          description: The other possible owners that do not shut down, by the answer of their standby probes.
           properties:
             "yes": {$ref: "#/components/schemas/Strings"}
             unknown: {$ref: "#/components/schemas/Strings"}

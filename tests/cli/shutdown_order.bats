@@ -49,6 +49,8 @@ stop_in_order() {
   tgt_wait 30 test -e "$T/stops"
   tgt_wait 30 field_is "$1" '.nodes[] | select(.self) | .state' leaving
   tgt_wait 30 is "$1" db "online on $BASE"
+  # shellcheck disable=SC2016 # a variable of jq
+  field_is "$1" '(.nodes[] | select(.self).name) as $me | [.groups[].standby | .. | select(. == $me)] | length' 0
   [ ! -e "$T/stopped" ]
   flock -u "$GATE"
   for n; do node_stop "$n"; done

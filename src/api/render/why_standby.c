@@ -21,7 +21,8 @@ uint64_t qd_why_standby_nodes(const struct qd_control_snapshot *s, const struct 
 	const struct qd_table_group *group = qd_control_group_definition(g, i);
 	const uint32_t has = qd_control_group_node(g, i);
 	const uint64_t paused = s->views.header.votes.paused;
-	uint64_t nodes = qd_table_owners(group) & s->members & ~(has != 0 ? qd_set_of(has) : 0);
+	const uint64_t staying = s->members & ~qd_why_flagged(s, s->members, QD_NEWS_LEAVING);
+	uint64_t nodes = qd_table_owners(group) & staying & ~(has != 0 ? qd_set_of(has) : 0);
 	for (uint32_t id = qd_set_next(paused, 0); id != 0; id = qd_set_next(paused, id)) {
 		const struct qd_standbys *all = reported_by(g, id);
 		const struct qd_standby_entry *e = all != NULL ? qd_standbys_find(all, group->id) : NULL;

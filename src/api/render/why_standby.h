@@ -14,7 +14,8 @@ struct qd_why_standby {
 	const char *boots;    /* a unit of the group that systemd starts at boot there; "": none */
 };
 
-/* The owners of group i, but for the one that has it. A paused node gets no group, so only its "no" is news. */
+/* The owners of group i, but for the one that has it and those that shut down. A paused node gets no group, so only its
+ * "no" is news. */
 uint64_t qd_why_standby_nodes(const struct qd_control_snapshot *s, const struct qd_control_groups *g,
 			      uint32_t i);
 
