@@ -101,6 +101,7 @@
 	X(RESET_JOINS, "M.4", "a node that waits for its reset leads, and proves no quorum")                 \
 	X(LEFTOVER_YIELDS, "M.4", "a leftover that is stuck keeps the quorum disk from the others")          \
 	X(LEFTOVER_PROVES, "M.4", "a leftover that is stuck keeps its node from proving quorum")             \
+	X(LEFTOVER_OLD_LEASE, "M.4", "a leftover gets the lease of a later view, and outlasts its own")      \
 	X(PROMISE_FREED, "M.3", "a promise to a node that cannot be quorate holds up one that can")          \
 	X(PERSIST_GIVES_UP, "M.3", "a node waits for ever for a text whose leader is gone")                  \
 	X(TEXT_GONE, "M.3", "a node that lacks a text stores no promise after its leader's death")           \

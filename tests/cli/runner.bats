@@ -52,6 +52,10 @@ setup() {
   python3 tests/cli/runner.py waits_for_the_one_before
 }
 
+@test "runner: the lease of the next one does not postpone the reset for an earlier one's stop" {
+  python3 tests/cli/runner.py next_lease_postpones_no_reset
+}
+
 @test "runner: after a pause the deadline comes before any order" {
   python3 tests/cli/runner.py paused_past_its_lease
 }

@@ -300,6 +300,22 @@ def waits_for_the_one_before():
     r.end()
 
 
+def next_lease_postpones_no_reset():
+    """The next runner has a long lease, and the one before cannot stop what it has started."""
+    claim = 'quorum-runner of test %d' % os.getpid()
+    before = Runner(MOUNT, claim=claim, resets=True, stop_timeout=600.0)
+    before.start(begin=2.0, by=3.0)
+    before.touch('busy')
+    r = Runner(MOUNT, claim=claim)
+    r.order(STOP, turn=1, by=now_ns() + int(600e9))
+    r.order(LEASE, **r.lease(600.0, 600.0))
+    before.sock.close()
+    before.wait_for(lambda: before.file('reset') == 'b')
+    assert before.child.wait(LONG) == 1
+    assert r.report() == (STOPPED, 1), r.logged()
+    r.end()
+
+
 def paused_past_its_lease():
     r = Runner(SERVICE)
     r.start(begin=0.6, by=30.0)

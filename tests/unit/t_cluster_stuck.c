@@ -80,10 +80,30 @@ static void back_after_the_proof(void)
 	vw_free(w);
 }
 
+static bool first_has_a_lease(const struct vw *w)
+{
+	return qd_cluster_lease_runs(&w->node[1].core.cluster, w->now);
+}
+
+static void a_leftover_gets_no_lease(void)
+{
+	struct vw *w = first_owns();
+	vw_kill(w, 1);
+	vw_start(w, 1);
+	UNIT_OK(vw_until(w, first_has_a_lease, 5000));
+	vw_run(w, 3000);
+	UNIT_EQUAL(w->node[1].leases, 0);
+	w->node[1].sticks = false;
+	vw_event(w, 1, &(struct qd_event){.kind = QD_EVENT_GROUP, .u.group.report = QD_REPORT_STOPPED});
+	UNIT_EQUAL(w->node[1].leases, 1);
+	vw_free(w);
+}
+
 static const struct unit_test TESTS[] = {
 	{"a node whose late stop is proved is of use again", back_after_the_proof},
 	{"a node that has not stopped in time leaves the lead to others", by_its_own_right},
 	{"one with a leftover of an earlier start proves quorum when it leads", left_by_an_earlier_start},
+	{"the runner gets no lease before a leftover has stopped", a_leftover_gets_no_lease},
 };
 
 int main(void)

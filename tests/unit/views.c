@@ -113,6 +113,8 @@ static void act(struct vw *w, uint32_t id, const struct qd_action *a)
 		n->off = true;
 		return;
 	case QD_ACTION_LEASE:
+		n->leases++;
+		return;
 	case QD_ACTION_NONE:
 		return;
 	case QD_ACTION_OP:
@@ -341,6 +343,7 @@ void vw_start(struct vw *w, uint32_t id)
 	n->life++;
 	n->up = true;
 	n->off = false;
+	n->leases = 0;
 	n->runs = false;
 	n->mine = false;
 	c.links = (struct qd_links_config){.node_id = id,

@@ -77,6 +77,7 @@ struct vw_node {
 	bool older;	  /* on the wire it is of a release without features */
 	bool serves;	  /* with `has_groups`: some run here */
 	bool lapsed;	  /* and did so when the lease ended */
+	uint32_t leases;  /* that this life has passed to its runner */
 	int64_t stop_ms;
 	enum qd_reply reply;
 	bool replied;

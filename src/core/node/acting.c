@@ -41,7 +41,7 @@ static void notify_lease(struct qd_arb_context *t)
 	if (!lease->held || (lease->start.ns == n->notified_start.ns && !new_view))
 		return;
 	/* What an earlier quorumd has left ends by the lease that it had, unless it is adopted. */
-	if (n->adopting && QD_RULE(ADOPT_OLD_LEASE))
+	if (n->adopting ? QD_RULE(ADOPT_OLD_LEASE) : n->leftovers && QD_RULE(LEFTOVER_OLD_LEASE))
 		return;
 	n->notified_start = lease->start;
 	n->notified_epoch = epoch;
