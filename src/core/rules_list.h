@@ -386,6 +386,7 @@
 	X(GROUP_RETURN_AWAITED, "G.10", "a group stops for one that still works outside the view")           \
 	X(GROUP_TOGETHER, "G.11", "a group starts while a colocated group runs elsewhere")                   \
 	X(PROOF_REPEATED, "M.4", "a proof round that has lost a packet renews no lease")                     \
+	X(MEMBERS_STAY, "M.2", "between two leaders, a node from outside takes the place of a member")       \
 	X(LOSSY_LEFT_OUT, "M.2", "a sound node is left out for one whose links lose packets")                \
 	X(LOSSY_SUSPECTED, "M.8", "a node is blamed for its losses only once they have a history")           \
 	X(LOSSY_FORGETS_GONE, "M.8", "a node is held out for its link to a member that has gone")            \

@@ -48,6 +48,15 @@ static uint32_t leader_heard(const struct qd_cluster *c, uint64_t among)
 	return best == 0 ? 0 : qd_epoch_node(best);
 }
 
+/* The view whose members are not to be displaced. Between two leaders it is the one whose lease still runs here.
+ * Releases without symptoms go by the ids then, and all nodes must come to one set. */
+static uint64_t epoch_served(const struct qd_cluster *c, uint64_t among)
+{
+	const uint64_t led = epoch_led(c, among);
+	const bool by_lease = led == 0 && c->lease.held && c->sees_no_symptoms == 0 && QD_RULE(MEMBERS_STAY);
+	return by_lease ? c->lease_epoch : led;
+}
+
 /* The nodes that have installed the view of that epoch, or a later one. Their claim to be in it is not used: a dead
  * node's last news claim that for ever, and a node that promises the next view drops the claim, so a proposal would
  * overturn its own set. */
@@ -127,7 +136,7 @@ void qd_regroup_candidate(struct qd_cluster_context *t)
 		.votes = &votes,
 		.leader = qd_set_has(lossy, leader) ? 0 : leader,
 		.holder = qd_set_has(lossy, holder) ? 0 : holder,
-		.together = members_heard(c, h.usable, epoch_led(c, h.usable)),
+		.together = members_heard(c, h.usable, epoch_served(c, h.usable)),
 		.lossy = lossy,
 	};
 	uint64_t out = qd_unfit_left_out(c, lossy);
