@@ -238,11 +238,16 @@ static void a_check_without_its_agent(void)
 {
 	struct qd_stall *stall = &supervisor->env.stall;
 	begin();
-	start_with("");
+	(void)group_table_group(&table, "web");
+	group_table_script(&table, "server", script, "")->rule.is_alive_interval = qd_span_ms(3600000);
+	send_table();
+	becomes("web", QD_GROUP_IS_ONLINE, order(QD_ORDER_GROUP_START, "web", 77));
 	until(has_no_call, NULL, "the end of the last call");
 	qd_stall_begun(stall, qd_stall_who(1, 0), QD_MONO_ZERO);
 	move("script", "aside");
+	UNIT_EQUAL(qd_instance_check_now(supervisor->list[0], 1, rig_now()), 1);
 	until(is_restarting, NULL, "its failure");
+	UNIT_OK(supervisor->list[0]->lifecycle.resources[0].broken);
 	UNIT_EQUAL(stall->unanswered[0].who, qd_stall_who(1, 0));
 	move("aside", "script");
 	end();
