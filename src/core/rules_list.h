@@ -290,6 +290,7 @@
 	X(MAINTENANCE_UNSAVED, "G.7", "after a maintenance the next runner starts without an order")         \
 	X(MAINTENANCE_UNPROVED, "G.7", "after a maintenance an agent that is gone hides a manual start")     \
 	X(MAINTENANCE_MOOT, "G.7", "the end of a maintenance starts a stopped group without its base")       \
+	X(MAINTENANCE_REVIVED, "G.7", "what is found running after a failed stop is stopped again")          \
 	X(MAINTENANCE_UNDECIDED, "G.7", "a copy that stops elsewhere gets the one in maintenance stopped")   \
 	X(MAINTENANCE_NO_TARGET, "G.7", "a group stops for a move to a node that only probes it")            \
 	X(MAINTENANCE_UNWANTED, "G.7", "the end of a maintenance starts a group that a person has stopped")  \

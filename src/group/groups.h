@@ -81,6 +81,7 @@ struct qd_group_plan {
 	bool blocked;		 /* a group that it runs after has no node: it displaces no group */
 	bool leaves;		 /* it stops as soon as its dependent groups have stopped */
 	bool left_behind;	 /* its colocated groups run without it */
+	bool revived;		 /* it was stopping, and has been found running in maintenance since */
 	enum qd_pull pull;
 	uint32_t back;	  /* its owner until a group that it runs after stopped */
 	uint64_t decided; /* token of the last decision; 0: none yet */

@@ -86,6 +86,8 @@ void qd_scheduler_status(struct qd_groups_context *context, uint32_t from, const
 	plan->whole = is == QD_GROUP_IS_ONLINE && heard ? plan->whole | member : plan->whole & ~member;
 	plan->waits = qd_group_awaits_order(is) && heard ? plan->waits | member : plan->waits & ~member;
 	plan->stuck = is == QD_GROUP_IS_STUCK ? plan->stuck | member : plan->stuck & ~member;
+	plan->revived =
+		plan->revived || (entry->why == QD_WHY_MAINTENANCE && active && (plan->stops & member) != 0);
 	plan->stops = qd_group_may_run(is) && !active ? plan->stops | member : plan->stops & ~member;
 	/* A node that probes a group in maintenance reports it as starting, with the token that named another node. */
 	const bool wins_tie = plan->claimer != 0 && entry->token == plan->claim &&
@@ -187,7 +189,7 @@ static bool decide(struct qd_groups_context *context, struct qd_group_slot *slot
 	if (node != 0) {
 		plan->named = token;
 		plan->named_node = node;
-		plan->heard = false;
+		plan->heard = plan->revived = false;
 		qd_ban_named(slot, node);
 		qd_colocation_arrives(groups, slot);
 		plan->may_run |= qd_set_of(node);
@@ -362,6 +364,14 @@ static void revoke_if_stuck(struct qd_groups_context *context, struct qd_group_s
 		(void)decide(context, slot, 0); /* else in the next view */
 }
 
+/* Of a group in maintenance. A node gives up its token when it orders a stop, which a later runner may not find. */
+static bool lacks_token(const struct qd_group_slot *slot)
+{
+	const struct qd_group_plan *plan = &slot->plan;
+	return plan->node == 0 || (plan->revived && plan->node == slot->maintenance &&
+				   !qd_group_maintenance_ends(slot) && QD_RULE(MAINTENANCE_REVIVED));
+}
+
 enum qd_group_why qd_scheduler_decide(struct qd_groups_context *context, struct qd_group_slot *slot)
 {
 	struct qd_group_plan *plan = &slot->plan;
@@ -387,7 +397,7 @@ enum qd_group_why qd_scheduler_decide(struct qd_groups_context *context, struct 
 		const bool outside =
 			!qd_mono_reached(context->now, context->g->lease.free_at) && QD_RULE(GROUP_PROBED);
 		const uint64_t able = context->g->lease.members & ~plan->banned & ~plan->stops;
-		if (plan->node == 0 && qd_set_has(able, slot->maintenance) && !outside)
+		if (lacks_token(slot) && qd_set_has(able, slot->maintenance) && !outside)
 			(void)decide(context, slot, slot->maintenance);
 		return QD_WHY_MAINTENANCE;
 	}

@@ -623,6 +623,30 @@ static void a_probe_attracts_no_group(void)
 	}
 }
 
+static void a_revived_group_gets_one_token(void)
+{
+	static const enum qd_group_is states[] = {QD_GROUP_IS_STOPPING, QD_GROUP_IS_STUCK};
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
+	const struct qd_group_plan *plan = &g.slots[0].plan;
+	for (size_t i = 0; i < UNIT_COUNT(states); i++) {
+		unit_case("it was %s", qd_group_is_name(states[i]));
+		begin_leading(&t);
+		say(&t, BEST, QD_GROUP_IS_OFFLINE, QD_WHY_NONE);
+		say(&t, BEST, QD_GROUP_IS_ONLINE, QD_WHY_NONE);
+		const uint64_t before = plan->decided;
+		g.slots[0].maintenance = BEST;
+		say(&t, BEST, QD_GROUP_IS_ONLINE, QD_WHY_MAINTENANCE);
+		say(&t, BEST, states[i], QD_WHY_MAINTENANCE);
+		UNIT_EQUAL(plan->decided, before);
+		for (int reports = 0; reports < 3; reports++)
+			say(&t, BEST, QD_GROUP_IS_ONLINE, QD_WHY_MAINTENANCE);
+		UNIT_EQUAL(plan->node, BEST);
+		UNIT_EQUAL(plan->decided, before + 1);
+	}
+}
+
 static void maintenance_keeps_its_decision(void)
 {
 	static struct qd_groups g;
@@ -1046,6 +1070,8 @@ static const struct unit_test TESTS[] = {
 	{"no group starts after one whose node is silent", a_silent_base_is_not_built_on},
 	{"of two copies with one token, the one in maintenance loses", a_probe_is_not_taken_for_the_owner},
 	{"no group moves to a node that probes it in maintenance", a_probe_attracts_no_group},
+	{"what is found running in maintenance after a stop gets a new token",
+	 a_revived_group_gets_one_token},
 	{"a group that others make room for keeps its target", a_target_does_not_follow_the_load},
 	{"a node that is behind does not show a removed group as online",
 	 a_removed_group_is_not_shown_as_online},
