@@ -32,7 +32,7 @@ void qd_stall_begun(struct qd_stall *s, uint64_t who, struct qd_mono now)
 
 void qd_stall_drop(struct qd_stall *s, uint64_t who)
 {
-	for (uint32_t i = index_of(s, who); i < QD_STALL_WATCHED; i++)
+	for (uint32_t i = index_of(s, who); i < QD_STALL_WATCHED && s->unanswered[i].who != 0; i++)
 		s->unanswered[i] =
 			i + 1 < QD_STALL_WATCHED ? s->unanswered[i + 1] : (struct qd_stall_check){0};
 }

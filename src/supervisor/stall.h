@@ -4,12 +4,13 @@
 #ifndef QD_GROUP_STALL_H
 #define QD_GROUP_STALL_H
 
-#include "group/lifecycle.h"
+#include "group/table.h"
 
 enum {
 	QD_STALL_REPEATS = 3, /* of one check in a row; services may hang together, too */
 	QD_STALL_OTHERS = 2,  /* other resources that are checked early when a check is slow */
-	QD_STALL_WATCHED = 8, /* two show a stall; the others replace those that end unanswered */
+	/* Two show a stall, but any number may end unanswered before them. */
+	QD_STALL_WATCHED = QD_TABLE_RESOURCES_MAX,
 };
 
 struct qd_stall_check {
@@ -18,7 +19,7 @@ struct qd_stall_check {
 };
 
 struct qd_stall {
-	struct qd_stall_check unanswered[QD_STALL_WATCHED]; /* the oldest ones that no answer has overtaken */
+	struct qd_stall_check unanswered[QD_STALL_WATCHED]; /* that no answer has overtaken, oldest first */
 	struct qd_mono from, until;			    /* the last stall that is over */
 };
 

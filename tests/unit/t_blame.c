@@ -192,22 +192,26 @@ static void only_owners_and_former_ones_are_asked(void)
 	UNIT_OK(qd_table_asks(&instance, 1, false) && !qd_table_asks(&instance, 2, true));
 }
 
-static void the_oldest_check_is_not_needed(void)
+static void the_oldest_checks_are_not_needed(void)
 {
 	const struct qd_span limit = qd_span_ms(LIMIT_MS);
 	const struct qd_mono first = {UINT64_C(1) << 40}, end = qd_mono_add(first, limit);
 	const struct qd_resource late = {
 		.state = QD_RESOURCE_ONLINE, .busy = QD_DO_CHECK, .ended = true, .busy_by = end};
-	stall = (struct qd_stall){0};
-	for (uint32_t i = 0; i < 3; i++)
-		qd_stall_begun(&stall, qd_stall_who(1, i), first);
-	qd_stall_drop(&stall, qd_stall_who(1, 0));
-	UNIT_OK(qd_stall_ended(&stall, qd_stall_who(1, 1), &late, limit, end));
+	for (uint32_t older = 1; older < QD_TABLE_RESOURCES_MAX - 1; older = 2 * older + 1) {
+		unit_case("%" PRIu32 " older ones", older);
+		stall = (struct qd_stall){0};
+		for (uint32_t i = 0; i < older + 2; i++)
+			qd_stall_begun(&stall, qd_stall_who(1, i), first);
+		for (uint32_t i = 0; i < older; i++)
+			qd_stall_drop(&stall, qd_stall_who(1, i));
+		UNIT_OK(qd_stall_ended(&stall, qd_stall_who(1, older), &late, limit, end));
+	}
 }
 
 static const struct unit_test TESTS[] = {
-	{"a stall is seen after its oldest check has ended without an answer",
-	 the_oldest_check_is_not_needed},
+	{"a stall is seen after its oldest checks have ended without an answer",
+	 the_oldest_checks_are_not_needed},
 	{"a node that stalls fails no service", a_stall_fails_no_service},
 	{"what hangs while others answer is found in its time", what_hangs_alone_is_found_in_its_time},
 	{"what hangs together is found after three repeats", what_hangs_together_is_found_later},
