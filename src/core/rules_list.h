@@ -384,6 +384,7 @@
 	X(GROUP_AFTER_FARM, "G.10", "a group starts before the farm's instance on its node is online")       \
 	X(GROUP_FARM_USED, "G.10", "an instance starts while a dependent group runs on its node")            \
 	X(GROUP_USED, "G.10", "a group starts while a dependent group still runs")                           \
+	X(SHUTDOWN_OWN_TABLE, "G.10", "a shutdown stops a group under one that the leader does not know")    \
 	X(SHUTDOWN_USERS_FIRST, "G.10", "a shutdown stops a group under one that runs after it")             \
 	X(GROUP_RETURN_AWAITED, "G.10", "a group stops for one that still works outside the view")           \
 	X(GROUP_TOGETHER, "G.11", "a group starts while a colocated group runs elsewhere")                   \

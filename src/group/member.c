@@ -189,7 +189,10 @@ void qd_group_member_take(struct qd_groups_context *context, struct qd_group_slo
 	/* A late report may make the leader assume that the group is still in maintenance here, and only needs a
 	 * token. */
 	const bool unwanted = !slot->wanted && !qd_group_may_run(slot->is);
-	if (mine && (!may || unwanted))
+	/* A leader with another table may not know the groups that it serves on for. */
+	const bool serves_on =
+		slot->users_until.ns != 0 && config != groups->config && QD_RULE(SHUTDOWN_OWN_TABLE);
+	if (mine ? !may || unwanted : serves_on)
 		return;
 	slot->owner_known_epoch = groups->lease.epoch;
 	slot->token = entry->token;

@@ -174,7 +174,25 @@ static void a_shutdown_does_not_wait_in_vain(void)
 	UNIT_OK(!serves(&s));
 }
 
+static void another_table_ends_no_wait(void)
+{
+	for (uint64_t differs = 0; differs <= 1; differs++) {
+		unit_case("the leader has %s table", differs ? "another" : "the same");
+		struct shutdown s = shut_down();
+		const struct qd_group_msg stop = {.group = s.db->id, .token = 4097};
+		s.app->is = QD_GROUP_IS_STOPPING;
+		s.app->shown = (struct qd_group_msg){0};
+		s.app->turn = 1;
+		UNIT_OK(serves(&s));
+		qd_group_member_take(&s.context, s.db, &stop, groups.config + differs);
+		UNIT_EQUAL(serves(&s), differs);
+		s.app->is = QD_GROUP_IS_OFFLINE;
+		UNIT_OK(!serves(&s));
+	}
+}
+
 static const struct unit_test TESTS[] = {
+	{"a leader with another table does not end a shutdown's wait", another_table_ends_no_wait},
 	{"a shutdown stops a group after those that run after it", a_shutdown_stops_dependents_first},
 	{"a shutdown does not wait for a dependent group in vain", a_shutdown_does_not_wait_in_vain},
 	{"a shutdown waits for the times of what is here, and of what runs after that",
