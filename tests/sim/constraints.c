@@ -333,11 +333,13 @@ static bool is_settled(const struct sim *s, const struct sim_machine *m, uint32_
 	       copy->is_whole && counts(s, m, group);
 }
 
-/* A node that shuts down under a lease stops no group while one that runs after it still serves in its view. */
+/* A node that shuts down under a lease stops no group while one that runs after it still serves in its view. What
+ * it has not adopted yet has only the old lease, and must stop within that. */
 void constraints_check_halt(struct sim *s, const struct sim_machine *m, uint32_t group)
 {
 	const struct qd_node_lease *lease = &m->groups.lease;
-	if (!lease->leaves || !lease->leased || lease->ends || lease->out || !is_settled(s, m, group) ||
+	if (!lease->leaves || !lease->leased || lease->ends || lease->out || lease->adopting ||
+	    !is_settled(s, m, group) ||
 	    host_local(s, m) >= qd_mono_add(m->node.cluster.leaving_since, m->node.config.times.takeover).ns)
 		return;
 	for (uint32_t i = 0; i < s->c.groups.count && !s->failed; i++) {
