@@ -39,12 +39,22 @@ on() {
   (become "$@")
 }
 
-# Whatever is in one of their network namespaces was started there by the test; quorum-api outlives quorumd.
+# none_left TEST...: kills what these tests of find select, and succeeds if that was nothing. The holders of the namespaces
+# stay, so that the numbers of these are not given to another test.
+none_left() {
+  local left
+  left=$(find /proc/[0-9]*/ns/net "$@" | cut -d/ -f3 | grep -vxF -f <(printf '%s\n' "${SPACES[@]}")) || return 0
+  xargs kill -KILL <<<"$left"
+  return 1
+}
+
+# Whatever is in one of their network namespaces was started there by the test. quorum-api outlives quorumd, and a killed
+# runner may be replaced before its spare is killed.
 machines_close() {
   local n inside=(-false)
   for n in "${!SPACES[@]}"; do
     if [ -e "$T/m$n.up" ]; then inside+=(-o -lname "net:?$(stat -Lc %i "$(space "$n")")?"); fi
   done
-  find /proc/[0-9]*/ns/net "${inside[@]}" 2>/dev/null | cut -d/ -f3 | xargs -r kill -KILL 2>/dev/null || true
+  tgt_wait 30 none_left "${inside[@]}"
   space_close 2>/dev/null || true
 }
