@@ -144,14 +144,19 @@ END
 }
 
 @test "the documents name no command and no option that quorumctl does not have" {
+  local -A tops=() helps=()
   grep -ohE 'quorumctl [a-z][^`;|)"#]*' README.md docs/README.md docs/*/*.md | sort -u >"$BATS_TEST_TMPDIR/named"
   [ "$(wc -l <"$BATS_TEST_TMPDIR/named")" -ge 30 ]
+  while read -ra words; do
+    tops[${words[0]}]=1 helps[${words[*]}]=$(quorumctl "${words[@]}" --help)
+  done < <(all_commands)
+  [ ${#helps[@]} -ge 25 ]
   while read -r _ top word rest; do
-    commands | grep -qx "$top" || continue # prose
-    if [ -z "$(commands "$top")" ]; then
-      help=$(quorumctl "$top" --help) rest="$word $rest"
-    elif [ -n "$word" ] && commands "$top" | grep -qx "$word"; then
-      help=$(quorumctl "$top" "$word" --help)
+    [ -n "${tops[$top]-}" ] || continue # prose
+    if [ -n "${helps[$top]-}" ]; then
+      help=${helps[$top]} rest="$word $rest"
+    elif [ -n "${helps["$top $word"]-}" ]; then
+      help=${helps["$top $word"]}
     else
       echo "quorumctl $top $word: no such command"
       [[ $word != [a-z]* ]]
