@@ -259,7 +259,7 @@ $(LINKS) $B/libquorumd.a:
 check: deps-build deps-test
 	+@tests/run_all.sh check
 
-## check-all: check, then the slow linters, the packages, the upgrade from earlier releases and the console
+## check-all: check, then the mutants, the explorer, the slow linters, the packages, the upgrade from earlier releases and the console
 check-all: deps-build deps-test deps-rest deps-deb deps-console
 	+@tests/run_all.sh check rest
 

@@ -3,8 +3,8 @@
 # The stages of the tests, one line each, the sum last.
 # usage: tests/run_all.sh PART... | STAGE...     whole parts, or the stages named
 #        tests/run_all.sh -l [PART]              their names
-# The parts: `check` tests every behaviour once. `rest` is the slow linters, the packages, the upgrade from earlier releases
-# and the console. `soak` is other compilers, sanitizers, long searches and guests: see tests/soak.sh.
+# The parts: `check` tests every behaviour once. `rest` is the mutants, the explorer, the slow linters, the packages, the upgrade
+# from earlier releases and the console. `soak` is other compilers, sanitizers, long searches and guests: see tests/soak.sh.
 # Outputs are build/check/STAGE.log. Builds come first. Then what mostly waits for real daemons runs two at a time, and after
 # it what measures time, one at a time; what is independent of time (the pool) gets the processors that they leave.
 set -u
@@ -32,11 +32,8 @@ valgrind+=' --show-leak-kinds=definite,indirect --track-fds=no --child-silent-af
 part=check
 stage build-gcc build 'make -k programs tests-gcc'
 # One simulator, of the build that can switch rules off; sim-digest proves that the others do the same.
-# shellcheck disable=SC2016 # the stage's own shell expands it
-stage build-mutants build 'make -k build/sim-mutants build/explore/explore $(grep -oE "build/mutants/tests/unit/[a-z_]+" tests/data/mutants.tsv | sort -u)'
-stage explore pool 'MOST=250000 make -s explore'
+stage build-sim build 'make -k build/sim-mutants'
 stage lint pool 'JOBS=1 tests/lint/run.sh layers file_calls format man tidy size spdx paths docs openapi'
-stage sim-mutants pool 'tests/run_sim.sh mutants'
 stage sim pool "tests/run_sim.sh seeds $seeds"
 stage sim-cluster pool "tests/run_sim.sh cluster $((seeds / 33))"
 stage sim-kernel pool "tests/run_sim.sh kernel $((seeds / 2))"
@@ -65,7 +62,11 @@ stage matrix waits 'make -s matrix'
 stage conform-tgt waits 'CONFORM=build/gcc/conform tests/conform/run tgt'
 
 part=rest
+# shellcheck disable=SC2016 # the stage's own shell expands it
+stage build-mutants build 'make -k build/sim-mutants build/explore/explore $(grep -oE "build/mutants/tests/unit/[a-z_]+" tests/data/mutants.tsv | sort -u)'
 stage packages build 'make -s deb && tests/packages.sh'
+stage sim-mutants pool 'tests/run_sim.sh mutants'
+stage explore pool 'MOST=250000 make -s explore'
 stage clang-tidy pool "JOBS=${TIDY_JOBS:-1} tests/lint/run.sh clang_tidy"
 stage lint-slow pool 'JOBS=1 tests/lint/run.sh cppcheck shell python web install headers pure'
 stage upgrade waits 'make -s upgrade'

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# The explorer's part of make check; last line as in the other stages.
+# The explorer's part of make check-all; last line as in the other stages.
 #   tests/run_explore.sh          short searches with every rule on, and the rules whose loss is found at once
 #   MOST=n tests/run_explore.sh   without the searches of more states than that
 #   FULL=1 tests/run_explore.sh   every search and every mutant (an hour, 6 GB)
