@@ -50,8 +50,13 @@ runs() {
 }
 
 # posted NODE FILE: that text goes to the API as the next configuration, without quorumctl. Prints the answer, then the status.
+# A change of the votes may come between the reading and the posting, so a stale change is made again.
 posted() {
-  local api=(curl -s --unix-socket "$T/n$1/run/api.sock" http://localhost/v1/config)
-  # shellcheck disable=SC2016 # gojq's own variable
-  "${api[@]}" | gojq --rawfile text "$2" '{from: .configuration, text: $text}' | "${api[@]}" -d @- -w ' %{http_code}'
+  local api=(curl -s --unix-socket "$T/n$1/run/api.sock" http://localhost/v1/config) answer
+  post_once() {
+    # shellcheck disable=SC2016 # gojq's own variable
+    answer=$("${api[@]}" | gojq --rawfile text "$1" '{from: .configuration, text: $text}' | "${api[@]}" -d @- -w ' %{http_code}') &&
+      [[ $answer != *'"reply":"stale"'* ]]
+  }
+  tgt_wait 30 post_once "$2" && echo "$answer"
 }
