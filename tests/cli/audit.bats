@@ -24,11 +24,6 @@ teardown() {
   [ -z "${RUN:-}" ] || rm -rf "$RUN"
 }
 
-# votes_settle NODE TOTAL: a change of the votes would make a posted configuration stale
-votes_settle() {
-  tgt_wait 30 field_is "$1" '[.quorum.votes_total, .quorum.changing] | @csv' "$2,false"
-}
-
 # post UID PATH BODY, on alpha
 post() {
   setpriv --reuid "$1" --regid "$1" --clear-groups \
@@ -51,7 +46,7 @@ has_no_warning() { field_is 1 '[.warnings[] | select(.code == "state-dir")] | le
   nobody=$(id -u nobody)
   [ "$(post "$nobody" /v1/groups/a%1b%0ab/reset '{"user": {"uid": 0}, "by": "root"}')" = 403 ]
   tgt_wait 10 grep -qF "order of nobody (uid $nobody" "$T/n2/log"
-  votes_settle 2 1
+  tgt_wait 30 votes_are 2 1,1
   ctl 2 config show --json | gojq -c '{from: .configuration, text: (.text + "# more\n")}' >"$T/change"
   curl -sf --unix-socket "$T/n2/run/api.sock" http://x/v1/config -d "@$T/change"
   [ "$(post 54321 /v1/handover '{}')" = 200 ]
@@ -77,7 +72,7 @@ has_no_warning() { field_is 1 '[.warnings[] | select(.code == "state-dir")] | le
   views_start 1 2 3
   for n in 1 2 3; do tgt_wait 30 sees $n 3; done
   member=$(($(leader 1) % 3 + 1))
-  votes_settle $member 3
+  tgt_wait 30 votes_are $member 3,3
   refuse() {
     ctl $member config show --json | gojq -c "$1" >"$T/change"
     curl -s --unix-socket "$T/n$member/run/api.sock" http://x/v1/config -d "@$T/change" | gojq -r .reply
@@ -118,7 +113,7 @@ has_no_warning() { field_is 1 '[.warnings[] | select(.code == "state-dir")] | le
   groups_agent
   echo "groups: {web: {script: $T/agent, wanted: offline}}" >"$T/groups"
   groups_start 1 2 3
-  votes_settle 1 3
+  tgt_wait 30 votes_are 1 3,3
   ctl 1 config show --json | gojq -c '{from: .configuration, text: (.text + "# more\n")}' >"$T/change"
   gojq -c '.from.version -= 1' "$T/change" >"$T/stale"
   url=(--unix-socket "$RUN/api.sock" http://x/v1/config)

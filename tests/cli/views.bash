@@ -72,6 +72,11 @@ sees() {
   field_is "$1" '[.quorum.quorate, (.view.members | length)] | @csv' "true,$2"
 }
 
+# votes_are N PRESENT,TOTAL: and no change of them is under way, which would make a posted configuration stale
+votes_are() {
+  field_is "$1" '[.quorum.votes_present, .quorum.votes_total, .quorum.changing] | @csv' "$2,false"
+}
+
 # the number of the node that leads, as node $1 sees it. While a view is being replaced nobody does, and a second one often
 # follows the first.
 leader() {

@@ -34,10 +34,6 @@ witness_stop() {
   fi
 }
 
-votes_are() {
-  field_is "$1" '[.quorum.votes_present, .quorum.votes_total, .quorum.changing] | @csv' "$2,false"
-}
-
 # the counter in the epoch that node $1 is in: docs/internals/arbitration.md
 counter_of() {
   field "$1" '.view.epoch / 64 | floor'
