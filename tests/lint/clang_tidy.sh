@@ -17,7 +17,7 @@ if [ $# = 0 ]; then
     fail clang-tidy "the history is missing: git fetch --unshallow"
     exit 1
   fi
-  mapfile -t sources < <(files 'src/*.c' 'tools/*.c' 'witness/*.c' 'tests/*.c' | grep -vxF "$released")
+  mapfile -t sources < <(changed_files 'src/*.c' 'tools/*.c' 'witness/*.c' 'tests/*.c' | grep -vxF "$released")
 fi
 if [ ${#sources[@]} = 0 ]; then exit 0; fi
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # cppcheck over the programs, as they are with mutants: otherwise every QD_RULE() is the constant 1.
 . "$(dirname "$0")/lib.sh"
-mapfile -t sources < <(files 'src/*.c' 'tools/*.c' 'witness/*.c')
+mapfile -t sources < <(changed_files 'src/*.c' 'tools/*.c' 'witness/*.c')
 if [ ${#sources[@]} = 0 ]; then exit 0; fi
 mkdir -p build/lint/cppcheck
 findings=$(cppcheck --std=c11 --enable=warning,style,performance,portability --inline-suppr \

@@ -17,6 +17,18 @@ files()
   fi
 }
 
+if [ -n "${LINT_SINCE-}" ] && ! git cat-file -e "$LINT_SINCE^{commit}" 2>/dev/null; then
+  echo "lint: LINT_SINCE names $LINT_SINCE, which is no commit of this clone: correct it, or git fetch --unshallow" >&2
+  exit 1
+fi
+
+# As `files`, for the slow linters: with LINT_SINCE=COMMIT, only those that are new or changed since then.
+changed_files()
+{
+  if [ -z "${LINT_SINCE-}" ]; then files "$@"; return; fi
+  files "$@" | grep -xFf <(git diff --name-only "$LINT_SINCE" -- && git ls-files -o --exclude-standard)
+}
+
 ok()
 {
   echo "ok $1"
