@@ -161,6 +161,7 @@
 	X(ALL_LEAVE_HEARD, "M.8", "of nodes that are shut down together, the last one keeps all votes")      \
 	X(ALL_LEAVE_TOGETHER, "M.8",                                                                         \
 	  "of nodes that are shut down together, one with a slow stop makes a view alone")                   \
+	X(LEAVER_NOT_NEEDED, "M.8", "a leader keeps the only vote during its last stop")                     \
 	X(VOTES_STAY, "M.8", "a node leaves while the stop of another one needs its vote")                   \
 	X(UNFIT_HANDS_OVER, "M.8", "a leader that cannot use the configuration keeps leading")               \
 	X(STRANDED_LEADS, "M.8", "a leader without memory risks its groups for a hand-over")                 \

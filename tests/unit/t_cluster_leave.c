@@ -189,6 +189,31 @@ static void no_vote_for_the_dead(void)
 	vw_free(w);
 }
 
+/* The stop of the leader never ends, and it is killed. Of three, node 2 is shut down, too. */
+static void a_stuck_leader_is_not_needed(void)
+{
+	for (uint32_t i = 0; i < 3; i++) {
+		const uint32_t last = i == 0 ? 2 : 3;
+		unit_case("%u nodes, variant %u", last, i);
+		struct vw *w = vw_settled(last, QD_MODEL_NODE_MAJORITY, true);
+		vw_run(w, 30000);
+		UNIT_EQUAL(vw_leader(w), 1);
+		serve_everywhere(w);
+		w->node[1].sticks = true;
+		vw_shut_down(w, 1);
+		vw_run(w, i == 2 ? 2000 : 0);
+		if (last == 3)
+			vw_shut_down(w, 2);
+		vw_run(w, 20000);
+		nobody_lapsed(w);
+		vw_kill(w, 1);
+		vw_run(w, 30000);
+		UNIT_EQUAL(vw_leader(w), last);
+		UNIT_OK(!w->node[last].lapsed);
+		vw_free(w);
+	}
+}
+
 /* Node 1 has lost its view and cannot end. Node 2 comes back, but may only join, or has no vote. */
 static void the_others_cannot_propose(void)
 {
@@ -284,6 +309,7 @@ static const struct unit_test TESTS[] = {
 	 a_leaver_has_missed_a_change},
 	{"a successor with shorter times records the longer wait", a_successor_with_shorter_times},
 	{"a leader that leaves gives its vote to no node that it does not hear", no_vote_for_the_dead},
+	{"a leader whose last stop never ends takes no needed vote with it", a_stuck_leader_is_not_needed},
 	{"a reboot of any node disturbs no group of another one, in every model", reboots_disturb_nobody},
 	{"nor does a hand-over of leadership", a_handover_disturbs_nobody},
 	{"a disk that was released for an heir that dies is waited for by the others", the_successor_dies},

@@ -234,18 +234,36 @@ static uint32_t any_successor(const struct qd_cluster *c)
 
 /* ------------------------------------------------ dynamic votes */
 
+/* The disk or the witness works, whether this node holds it already or still waits for it. */
+static uint32_t healthy_voters(const struct qd_cluster *c)
+{
+	const bool witness = c->witness.answered && c->witness.verdict != QD_WITNESS_UNCONFIRMED &&
+			     c->witness.verdict != QD_WITNESS_STORE;
+	return qd_tiebreaker_held(c) | (c->disk.reachable ? QD_TIEBREAKER_DISK : 0u) |
+	       (witness ? QD_TIEBREAKER_WITNESS : 0u);
+}
+
+/* A leader that leaves hands over first, with its vote. But its stop may never end, so during that it keeps no vote that
+ * the others would need. */
+static bool leader_keeps_vote(const struct qd_cluster *c, uint64_t others)
+{
+	if (any_successor(c) == 0)
+		return false;
+	if ((c->flags & QD_NEWS_RUNS) == 0 || !QD_RULE(LEAVER_NOT_NEEDED))
+		return true;
+	const struct qd_votes with_it = qd_votes_dynamic(
+		&c->stored.header.votes, others | qd_set_of(c->config.node_id), healthy_voters(c));
+	return qd_votes_quorate(&with_it, others, healthy_voters(c));
+}
+
 static uint64_t who_stays(const struct qd_cluster *c)
 {
-	uint64_t stays = who_votes(c);
-	for (uint32_t id = qd_set_next(stays, 0); id != 0; id = qd_set_next(stays, id)) {
-		const bool self = id == c->config.node_id;
-		const bool leaves =
-			self ? c->leaving : (c->members[id - 1].news.flags & QD_NEWS_LEAVING) != 0;
-		/* A leader that leaves hands over first, with its vote. */
-		if (leaves && !(self && any_successor(c) != 0))
-			stays &= ~qd_set_of(id);
-	}
-	return stays;
+	const uint64_t self = who_votes(c) & qd_set_of(c->config.node_id);
+	uint64_t others = who_votes(c) & ~self;
+	for (uint32_t id = qd_set_next(others, 0); id != 0; id = qd_set_next(others, id))
+		if ((c->members[id - 1].news.flags & QD_NEWS_LEAVING) != 0)
+			others &= ~qd_set_of(id);
+	return !c->leaving || leader_keeps_vote(c, others) ? others | self : others;
 }
 
 static bool somebody_leaves(const struct qd_cluster *c)
@@ -268,15 +286,6 @@ static struct qd_mono dynamic_at(const struct qd_cluster *c, const struct qd_tim
 		return QD_MONO_ZERO;
 	return somebody_leaves(c) ? c->leader.leaving_poll
 				  : qd_mono_add(c->leader.stable_since, times->takeover);
-}
-
-/* The disk or the witness works, whether this node holds it already or still waits for it. */
-static uint32_t healthy_voters(const struct qd_cluster *c)
-{
-	const bool witness = c->witness.answered && c->witness.verdict != QD_WITNESS_UNCONFIRMED &&
-			     c->witness.verdict != QD_WITNESS_STORE;
-	return qd_tiebreaker_held(c) | (c->disk.reachable ? QD_TIEBREAKER_DISK : 0u) |
-	       (witness ? QD_TIEBREAKER_WITNESS : 0u);
 }
 
 /* The majorities of both the old and the new votes are present, as every change requires. A member that is not
