@@ -279,6 +279,7 @@
 	X(LEAVES_STUCK, "G.23", "a node that leaves with a stuck group says that all has stopped")           \
 	X(CHANGE_SHARED, "G.24", "two groups get one address, unit or mount point")                          \
 	X(CHANGE_NODE, "G.25", "a node is removed while something may run there")                            \
+	X(GROUP_MOVE_WAITS, "G.20", "a new view cancels a move that waits for dependent groups")             \
 	X(GROUP_MOVE_LASTS, "G.20", "a new view forgets the target of a manual move")                        \
 	X(MAINTENANCE_LEFTOVER, "G.7", "a maintenance ends while its group stops without a lease")           \
 	X(MAINTENANCE_RUNNER, "G.7", "a maintenance ends before the runner has taken the group back")        \

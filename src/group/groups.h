@@ -87,12 +87,13 @@ struct qd_group_plan {
 	uint64_t decided; /* token of the last decision; 0: none yet */
 	uint64_t named;	  /* token of the last one that named a node ... */
 	uint32_t named_node;
-	bool heard;	 /* that node has accepted it */
-	uint32_t count;	 /* of decisions */
-	bool inside;	 /* it has run on a member, so it runs on no node outside */
-	uint32_t moving; /* the target of a manual move, or QD_ANYWHERE */
-	uint64_t left;	 /* members that the leader has moved it away from */
-	uint32_t from;	 /* it failed on or with that node; 0: a fresh start */
+	bool heard;	    /* that node has accepted it */
+	uint32_t count;	    /* of decisions */
+	bool inside;	    /* it has run on a member, so it runs on no node outside */
+	uint32_t moving;    /* the target of a manual move, or QD_ANYWHERE */
+	uint64_t moved_run; /* the token under which it ran when this node accepted that move */
+	uint64_t left;	    /* members that the leader has moved it away from */
+	uint32_t from;	    /* it failed on or with that node; 0: a fresh start */
 	/* for people */
 	uint64_t shuts_down;		   /* members that are shutting down */
 	struct qd_move_reason move_reason; /* Of the last stop, until the next decision that names a node. */

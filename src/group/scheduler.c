@@ -342,7 +342,8 @@ static void adopt(const struct qd_groups *groups, struct qd_group_slot *slot)
 	plan->node = plan->named_node = plan->claimer;
 	plan->decided = plan->named = plan->claim;
 	plan->heard = true;
-	plan->moving = 0; /* what this node knew of a move may be from long ago */
+	if (plan->claim != plan->moved_run)
+		plan->moving = 0; /* what this node knew of a move may be from long ago */
 	if (qd_set_has(plan->waits, plan->node))
 		slot->shown.is = plan->early ? QD_GROUP_IS_RECOVERING : QD_GROUP_IS_WAITING;
 	else if (qd_set_has(plan->online, plan->node))
@@ -515,6 +516,28 @@ static enum qd_group_why shown_why(const struct qd_groups *groups, const struct 
 										    : why;
 }
 
+/* This node has accepted a move in the view before, and its target is still there. */
+static bool move_goes_on(const struct qd_groups *groups, const struct qd_group_slot *slot)
+{
+	const struct qd_group_plan *plan = &slot->plan;
+	if (plan->moving == 0 || plan->moved_run == 0 || !QD_RULE(GROUP_MOVE_WAITS))
+		return false;
+	return plan->moving == QD_ANYWHERE ? qd_set_count(groups->lease.members & slot->owners) > 1
+					   : qd_set_has(groups->lease.members, plan->moving);
+}
+
+static struct qd_group_plan first_plan(const struct qd_groups *groups, const struct qd_group_slot *slot)
+{
+	struct qd_group_plan plan = {.from = slot->shown.node};
+	if (move_goes_on(groups, slot)) {
+		plan.moving = slot->plan.moving;
+		plan.moved_run = slot->plan.moved_run;
+	} else if (QD_RULE(GROUP_MOVE_LASTS)) {
+		plan.moving = slot->move_to;
+	}
+	return plan;
+}
+
 static void begin_leading(struct qd_groups_context *context)
 {
 	struct qd_groups *groups = context->g;
@@ -523,11 +546,18 @@ static void begin_leading(struct qd_groups_context *context)
 	groups->top = 0;
 	groups->round_at = context->now;
 	for (uint32_t i = 0; i < groups->count; i++) {
-		struct qd_group_slot *slot = &groups->slots[i];
-		slot->plan = (struct qd_group_plan){.from = slot->shown.node,
-						    .moving = QD_RULE(GROUP_MOVE_LASTS) ? slot->move_to : 0};
-		slot->status_sent = false;
+		groups->slots[i].plan = first_plan(groups, &groups->slots[i]);
+		groups->slots[i].status_sent = false;
 	}
+}
+
+/* Between two views of its own, a leader keeps its lease and follows no other. */
+static void forget_moves_if_replaced(struct qd_groups *groups)
+{
+	if (groups->lease.leased && (groups->lease.leader == 0 || groups->lease.leader == groups->node_id))
+		return;
+	for (uint32_t i = 0; i < groups->count; i++)
+		groups->slots[i].plan.moved_run = 0;
 }
 
 void qd_scheduler_prepare(struct qd_groups_context *context, struct qd_group_slot *slot)
@@ -561,6 +591,7 @@ void qd_scheduler_tick(struct qd_groups_context *context)
 	struct qd_groups *groups = context->g;
 	if (!groups->lease.leads) {
 		groups->led = 0;
+		forget_moves_if_replaced(groups);
 		groups->spread = groups->config;
 		groups->plan_due = 0; /* what is left of it is nobody's plan now */
 		return;
@@ -615,6 +646,7 @@ static enum qd_reply move(struct qd_groups_context *context, struct qd_group_slo
 	if (to == plan->node)
 		return QD_REPLY_DONE;
 	plan->moving = to == 0 ? QD_ANYWHERE : to;
+	plan->moved_run = plan->named;
 	slot->joined = 0; /* it stays where it was wanted */
 	return QD_REPLY_DONE;
 }

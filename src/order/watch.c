@@ -148,7 +148,7 @@ static void check_move(struct qd_watch *w, const json_t *group)
 		(void)snprintf(
 			why, sizeof(why),
 			"; no failed start is known: \"quorumctl config history\" shows whether another "
-			"move came in between");
+			"move came in between. A change of the leader can also cancel a move: repeat it");
 	if (w->to != NULL && strcmp(node, w->to) != 0)
 		add(w->complaints,
 		    json_sprintf("it did not start on %s, and runs on %s%s", w->to, node, why));

@@ -819,6 +819,71 @@ static void a_move_outlasts_its_source(void)
 	}
 }
 
+/* The members report the first group as online on node BEST, and the second as stopping there. */
+static void report_base_and_user(struct qd_groups_context *t, uint64_t token)
+{
+	qd_scheduler_tick(t);
+	for (uint32_t id = qd_set_next(t->g->lease.members, 1); id != 0;
+	     id = qd_set_next(t->g->lease.members, id)) {
+		const struct qd_group_msg base = {.group = GROUP,
+						  .is = id == BEST ? QD_GROUP_IS_ONLINE : QD_GROUP_IS_OFFLINE,
+						  .token = id == BEST ? token : 0};
+		const struct qd_group_msg user = {
+			.group = GROUP + 1, .is = id == BEST ? QD_GROUP_IS_STOPPING : QD_GROUP_IS_OFFLINE};
+		qd_scheduler_status(t, id, &base);
+		qd_scheduler_status(t, id, &user);
+	}
+	t->out->count = t->out->send_count = 0;
+	qd_scheduler_tick(t);
+	t->out->count = t->out->send_count = 0;
+}
+
+static void a_move_that_waits_outlasts_the_view(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	static const struct {
+		const char *name;
+		uint64_t members, token;
+		uint32_t to, leader_between;
+		bool leased_between, moves;
+	} CASES[] = {
+		{"another node has gone", 3, 10, 1, 0, true, true},
+		{"so it has, and any target will do", 3, 10, 0, 0, true, true},
+		{"the target has gone", 3, 10, 3, 0, true, false},
+		{"the group has started anew", 7, 11, 1, 0, true, false},
+		{"another node has led in between", 7, 10, 1, 3, true, false},
+		{"this node has had no lease in between", 7, 10, 1, 0, false, false},
+	};
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .out = &out};
+	for (uint32_t i = 0; i < UNIT_COUNT(CASES); i++) {
+		unit_case("%s", CASES[i].name);
+		begin_leading(&t);
+		g.count = 2;
+		g.slots[1] = (struct qd_group_slot){
+			.id = GROUP + 1, .number = 1, .known = true, .wanted = true, .owners = 7};
+		qd_groups_set_add(&g.slots[1].after, 0);
+		qd_constraint_configure(&g);
+		report_base_and_user(&t, 10);
+		qd_scheduler_order(&t,
+				   &(struct qd_event){.kind = QD_EVENT_GROUP_ORDER,
+						      .u.group_order = {.group = GROUP, .to = CASES[i].to}});
+		report_base_and_user(&t, 10);
+		UNIT_EQUAL(g.slots[0].shown.why, QD_WHY_USED);
+		struct qd_node_lease next = g.lease;
+		next.epoch = qd_epoch_make(UINT64_C(2) * QD_VIEW_COUNTERS, 1);
+		next.members = CASES[i].members;
+		g.lease = (struct qd_node_lease){.leader = CASES[i].leader_between,
+						 .leased = CASES[i].leased_between};
+		qd_scheduler_tick(&t);
+		g.lease = next;
+		report_base_and_user(&t, CASES[i].token);
+		UNIT_EQUAL(g.slots[0].plan.node, BEST);
+		UNIT_EQUAL(g.slots[0].plan.leaves, CASES[i].moves);
+		UNIT_EQUAL(g.slots[0].plan.moving != 0, CASES[i].moves);
+	}
+}
+
 static void no_move_beside_a_stuck_copy(void)
 {
 	static struct qd_groups g;
@@ -1041,6 +1106,7 @@ static const struct unit_test TESTS[] = {
 	{"a new leader stops the rest of a stuck group when it must not run",
 	 the_rest_of_a_stuck_group_is_stopped},
 	{"a group in maintenance gets no token while it stops", no_token_during_a_stop},
+	{"a move that waits for a dependent group outlasts the view", a_move_that_waits_outlasts_the_view},
 	{"a move is to be repeated while a member has not reported", a_move_waits_for_the_reports},
 	{"what runs is not moved while an earlier copy is stuck", no_move_beside_a_stuck_copy},
 	{"a stop is timed, whether quorumd or its runner begins it", a_stop_is_timed_whoever_begins_it},

@@ -119,7 +119,8 @@ static void a_move_is_overtaken(void)
 	UNIT_EQUAL(w.result, QD_RESULT_FAILED);
 	UNIT_TEXT(json_string_value(json_array_get(w.complaints, 0)),
 		  "it did not start on beta, and runs on gamma; no failed start is known: \"quorumctl config "
-		  "history\" shows whether another move came in between");
+		  "history\" shows whether another move came in between. A change of the leader can also "
+		  "cancel a move: repeat it");
 	json_decref(groups);
 	qd_watch_free(&w);
 }
