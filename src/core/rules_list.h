@@ -382,6 +382,7 @@
 	X(GROUP_AFTER, "G.10", "a group starts while one that it runs after is not online")                  \
 	X(GROUP_AFTER_SILENT, "G.10", "a group starts after one whose node has long been silent")            \
 	X(GROUP_RESTARTED_SILENT, "G.10", "the last report of a member counts after its reboot")             \
+	X(GROUP_STUCK_BLOCKS, "G.9", "a group whose base is stuck keeps others off its target")              \
 	X(GROUP_FARM_ELSEWHERE, "G.10", "a group counts as blocked by an instance on a dead node")           \
 	X(GROUP_AFTER_FARM, "G.10", "a group starts before the farm's instance on its node is online")       \
 	X(GROUP_FARM_USED, "G.10", "an instance starts while a dependent group runs on its node")            \

@@ -310,8 +310,9 @@ bool qd_constraint_is_blocked(const struct qd_groups *g, const struct qd_group_s
 		const bool waits_in_vain = waits && base->plan.target == 0;
 		const bool has_no_node = base->shown.why == QD_WHY_APART ||
 					 (base->shown.why == QD_WHY_NOBODY && qd_colocation_has(s, base));
+		const bool is_stuck = base->plan.stuck != 0 && QD_RULE(GROUP_STUCK_BLOCKS);
 		if (!is_after(s, base) || base->plan.node != 0 ||
-		    !(has_no_node || waits_in_vain || base->plan.blocked))
+		    !(has_no_node || is_stuck || waits_in_vain || base->plan.blocked))
 			continue;
 		/* It does not go where an instance is not expected, and needs no other than that of its node. */
 		if (base->farm == 0 || is_expected(g, base) || !QD_RULE(GROUP_FARM_ELSEWHERE))

@@ -330,6 +330,34 @@ static void who_waits_in_vain_displaces_nobody(void)
 	UNIT_EQUAL(g.slots[3].plan.node, 2);
 }
 
+/* The first group is stuck on node 3. The second runs after it, and is apart from the third. Both need node 2. */
+static void a_stuck_base_displaces_nobody(void)
+{
+	static struct qd_groups g;
+	static struct qd_actions out;
+	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
+	begin_leading(&t);
+	g.count = 3;
+	for (uint16_t i = 0; i < g.count; i++)
+		g.slots[i] = (struct qd_group_slot){.id = i + 1u,
+						    .number = i,
+						    .known = true,
+						    .wanted = true,
+						    .owners = i == 0 ? 6 : qd_set_of(2),
+						    .priority = i == 2 ? 1000 : 3000};
+	qd_groups_set_add(&g.slots[1].after, 0);
+	qd_groups_set_add(&g.slots[2].apart, 1);
+	qd_constraint_configure(&g);
+	for (uint32_t i = 0; i < g.count; i++)
+		for (uint32_t from = 2; from <= 3; from++)
+			qd_scheduler_status(&t, from, &(struct qd_group_msg){.group = i + 1});
+	qd_scheduler_status(&t, 3, &(struct qd_group_msg){.group = 1, .is = QD_GROUP_IS_STUCK});
+	out.count = out.send_count = 0;
+	qd_scheduler_tick(&t);
+	UNIT_EQUAL(g.slots[1].shown.why, QD_WHY_AFTER);
+	UNIT_EQUAL(g.slots[2].plan.node, 2);
+}
+
 /* Node 4 had the first group, and has left the view. The second one is online on node 2, the only other owner of both. */
 static void lose_the_first(struct qd_groups_context *t, bool apart)
 {
@@ -1107,6 +1135,7 @@ static const struct unit_test TESTS[] = {
 	 the_rest_of_a_stuck_group_is_stopped},
 	{"a group in maintenance gets no token while it stops", no_token_during_a_stop},
 	{"a move that waits for a dependent group outlasts the view", a_move_that_waits_outlasts_the_view},
+	{"a group whose base is stuck displaces no other", a_stuck_base_displaces_nobody},
 	{"a move is to be repeated while a member has not reported", a_move_waits_for_the_reports},
 	{"what runs is not moved while an earlier copy is stuck", no_move_beside_a_stuck_copy},
 	{"a stop is timed, whether quorumd or its runner begins it", a_stop_is_timed_whoever_begins_it},
