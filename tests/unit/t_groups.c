@@ -302,28 +302,40 @@ static void recovery_gives_way_to_maintenance(void)
 	}
 }
 
+/* Only node 2 owns those after the first. The last one is the least important. */
+static void lead_groups(struct qd_groups_context *t, uint16_t count, uint64_t owners_of_first)
+{
+	begin_leading(t);
+	t->g->count = count;
+	for (uint16_t i = 0; i < count; i++)
+		t->g->slots[i] = (struct qd_group_slot){.id = i + 1u,
+							.number = i,
+							.known = true,
+							.wanted = true,
+							.owners = i == 0 ? owners_of_first : qd_set_of(2),
+							.priority = i + 1 == count ? 1000 : 3000};
+}
+
+/* Once their relations are set. */
+static void report_all_offline(struct qd_groups_context *t)
+{
+	qd_constraint_configure(t->g);
+	for (uint32_t i = 0; i < t->g->count; i++)
+		for (uint32_t from = 2; from <= 3; from++)
+			qd_scheduler_status(t, from, &(struct qd_group_msg){.group = i + 1});
+}
+
 /* The first group has no owner, and the second and third run after it in a chain. The fourth is apart from the third. */
 static void who_waits_in_vain_displaces_nobody(void)
 {
 	static struct qd_groups g;
 	static struct qd_actions out;
 	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
-	begin_leading(&t);
-	g.count = 4;
-	for (uint16_t i = 0; i < g.count; i++)
-		g.slots[i] = (struct qd_group_slot){.id = i + 1u,
-						    .number = i,
-						    .known = true,
-						    .wanted = true,
-						    .owners = qd_set_of(i == 0 ? 4 : 2),
-						    .priority = i == 3 ? 1000 : 3000};
+	lead_groups(&t, 4, qd_set_of(4));
 	qd_groups_set_add(&g.slots[1].after, 0);
 	qd_groups_set_add(&g.slots[2].after, 1);
 	qd_groups_set_add(&g.slots[3].apart, 2);
-	qd_constraint_configure(&g);
-	for (uint32_t i = 0; i < g.count; i++)
-		for (uint32_t from = 2; from <= 3; from++)
-			qd_scheduler_status(&t, from, &(struct qd_group_msg){.group = i + 1});
+	report_all_offline(&t);
 	out.count = out.send_count = 0;
 	qd_scheduler_tick(&t);
 	UNIT_EQUAL(g.slots[2].shown.why, QD_WHY_AFTER);
@@ -336,21 +348,10 @@ static void a_stuck_base_displaces_nobody(void)
 	static struct qd_groups g;
 	static struct qd_actions out;
 	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
-	begin_leading(&t);
-	g.count = 3;
-	for (uint16_t i = 0; i < g.count; i++)
-		g.slots[i] = (struct qd_group_slot){.id = i + 1u,
-						    .number = i,
-						    .known = true,
-						    .wanted = true,
-						    .owners = i == 0 ? 6 : qd_set_of(2),
-						    .priority = i == 2 ? 1000 : 3000};
+	lead_groups(&t, 3, qd_set_of(2) | qd_set_of(3));
 	qd_groups_set_add(&g.slots[1].after, 0);
 	qd_groups_set_add(&g.slots[2].apart, 1);
-	qd_constraint_configure(&g);
-	for (uint32_t i = 0; i < g.count; i++)
-		for (uint32_t from = 2; from <= 3; from++)
-			qd_scheduler_status(&t, from, &(struct qd_group_msg){.group = i + 1});
+	report_all_offline(&t);
 	qd_scheduler_status(&t, 3, &(struct qd_group_msg){.group = 1, .is = QD_GROUP_IS_STUCK});
 	out.count = out.send_count = 0;
 	qd_scheduler_tick(&t);
@@ -432,10 +433,7 @@ static void a_silent_base_is_not_built_on(void)
 						    .wanted = true,
 						    .owners = qd_set_of(i + 2u)};
 	qd_groups_set_add(&g.slots[1].after, 0);
-	qd_constraint_configure(&g);
-	for (uint32_t i = 0; i < g.count; i++)
-		for (uint32_t from = 2; from <= 3; from++)
-			qd_scheduler_status(&t, from, &(struct qd_group_msg){.group = i + 1});
+	report_all_offline(&t);
 	qd_scheduler_status(&t, 2, &(struct qd_group_msg){.group = 1, .is = QD_GROUP_IS_ONLINE, .token = 7});
 	g.lease.silent = qd_set_of(2);
 	UNIT_EQUAL(second_node_at(&t, t.now), 0);
@@ -460,10 +458,7 @@ static void a_target_does_not_follow_the_load(void)
 						    .priority = i == 2 ? 1000 : 3000};
 	qd_groups_set_add(&g.slots[1].after, 0);
 	qd_groups_set_add(&g.slots[2].apart, 1);
-	qd_constraint_configure(&g);
-	for (uint32_t i = 0; i < g.count; i++)
-		for (uint32_t from = 2; from <= 3; from++)
-			qd_scheduler_status(&t, from, &(struct qd_group_msg){.group = i + 1});
+	report_all_offline(&t);
 	out.count = out.send_count = 0;
 	qd_scheduler_tick(&t);
 	UNIT_EQUAL(g.slots[1].plan.target, 2);
@@ -1020,22 +1015,11 @@ static void a_base_without_owner_blocks(void)
 	static struct qd_groups g;
 	static struct qd_actions out;
 	struct qd_groups_context t = {.g = &g, .now = {1000}, .poll = qd_span_ms(1000), .out = &out};
-	begin_leading(&t);
-	g.count = 3;
-	for (uint16_t i = 0; i < g.count; i++)
-		g.slots[i] = (struct qd_group_slot){.id = i + 1u,
-						    .number = i,
-						    .known = true,
-						    .wanted = true,
-						    .owners = qd_set_of(i == 0 ? 4 : 2),
-						    .priority = i == 2 ? 1000 : 3000};
+	lead_groups(&t, 3, qd_set_of(4));
 	qd_groups_set_add(&g.slots[1].after, 0);
 	qd_groups_set_add(&g.slots[1].together, 0);
 	qd_groups_set_add(&g.slots[2].apart, 1);
-	qd_constraint_configure(&g);
-	for (uint32_t i = 0; i < g.count; i++)
-		for (uint32_t from = 2; from <= 3; from++)
-			qd_scheduler_status(&t, from, &(struct qd_group_msg){.group = i + 1});
+	report_all_offline(&t);
 	out.count = out.send_count = 0;
 	qd_scheduler_tick(&t);
 	UNIT_EQUAL(g.slots[0].shown.why, QD_WHY_NOBODY);
