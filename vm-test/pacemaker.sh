@@ -51,8 +51,13 @@ pcmk_corosync() {
     nodelist "$(printf 'node {\nname: node%s\nnodeid: %s\nring0_addr: 10.77.0.%s\n}\n' 1 1 1 2 2 2)"
 }
 
+# Pacemaker gives an agent a few seconds for its metadata, and without it unfences no node. An emulated guest needs most of that
+# time for the first run of a Python program.
+pcmk_warm_up() { guest_exec "$1" "fence_scsi -o metadata >/dev/null"; }
+
 pcmk_join() {
   server_disks "$1" >/dev/null || die "$1 has no disk"
+  pcmk_warm_up "$1" || die "fence_scsi does not run on $1"
   guest_exec "$1" "date -s @$EPOCHREALTIME; mkdir -p /srv/payroll /run/resource-agents; ulimit -l unlimited
     ln -s /usr/local/sbin/fence_quorumd /usr/sbin/; ln -s /var/log/pacemaker/pacemaker.log /tmp/quorumd.log
     corosync && { setsid pacemakerd >/dev/null 2>&1 </dev/null & }" >/dev/null || die "no corosync on $1"

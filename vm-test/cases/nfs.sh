@@ -20,7 +20,7 @@ pcmk_group() {
   pcmk_resource address ocf:heartbeat:IPaddr2 ip=10.77.0.12 cidr_netmask=24
 }
 
-pacemaker_join() { guest_exec "$1" "systemctl start corosync pacemaker"; }
+pacemaker_join() { pcmk_warm_up "$1" && guest_exec "$1" "systemctl start corosync pacemaker"; }
 pacemaker_begin() { wait_until 240 pcmk_has_both && guest_exec node1 "cibadmin --replace -o configuration -x /etc/payroll.xml"; }
 pacemaker_is_calm() { pcmk_is_quiet; }
 pacemaker_steps() { guest_exec "$1" "grep -hE 'is now lost|Result of start' /var/log/pacemaker/pacemaker.log | tail -n 6" | sed 's/ node. .*notice://; s/ |.*//'; }
