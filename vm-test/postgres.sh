@@ -197,10 +197,10 @@ pg_gap_since() {
     END { printf "%.1f", end - since }' "$VM_RUN/rows"
 }
 
-# pg_longest_gap FILE SINCE: the longest time without a row, until now
+# pg_longest_gap FILE SINCE: the longest time without a row, until now, rounded up
 pg_longest_gap() {
   awk -v last="$2" -v now="$EPOCHREALTIME" '$1 > last { if ($1 - last > most) most = $1 - last; last = $1 }
-    END { printf "%.1f", (now - last > most ? now - last : most) }' "$1"
+    END { printf "%.1f", int(10 * (now - last > most ? now - last : most) + 0.999) / 10 }' "$1"
 }
 # pg_one_connection FILE SINCE
 pg_one_connection() { awk -v since="$2" '$1 > since - 1 && !($3 in seen) { seen[$3]; n++ } END { exit n != 1 }' "$1"; }
