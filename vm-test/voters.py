@@ -55,10 +55,10 @@ class Voters(many.Many):
         super().__init__(plan)
         self.lio, self.noise_ms = lio, 0
 
-    def make_target(self):
+    def start_target(self):
         status, text = self.lio.quorumctl('format', '--cluster', many.cluster.CLUSTER, lun=LUN)
         whole.need(status == 0, text)
-        return Disk(self.lio, LUN)
+        self.target = Disk(self.lio, LUN)
 
     def wrong_stamps(self):
         """The LUN is judged when the guest is down: vm-test/cases/arbiter.sh."""
