@@ -16,5 +16,5 @@ beats_since() { [ "$(beats_count "$@")" -ge 10 ]; }
 # beats_gap SERVICE SINCE: the longest silence until now, in seconds, rounded up
 beats_gap() {
   awk -v name="$1" -v last="$2" -v now="$EPOCHREALTIME" '$2 == name && $1 > last { if ($1 - last > most) most = $1 - last; last = $1 }
-    END { printf "%.1f", int(10 * (now - last > most ? now - last : most) + 0.999) / 10 }' "$VM_RUN/beats"
+    END { print (now - last > most ? now - last : most) }' "$VM_RUN/beats" | round_up
 }

@@ -22,7 +22,7 @@ checker_begin() {
 }
 
 checker_sees() { awk -v n="${1#node}" '{ last[$1] = $2 } END { exit last["node"] != n || last["heard"] != n }' "$VM_RUN/stamps"; }
-checker_fenced_since() { awk -v since="$1" '$1 == "reserved" { at = $3 } END { printf "%.1f", at - since }' "$VM_RUN/stamps"; }
+checker_fenced_since() { awk -v since="$1" '$1 == "reserved" { at = $3 } END { print at - since }' "$VM_RUN/stamps" | round_up; }
 checker_excuses() { touch "$VM_RUN/asleep.${1#node}"; }
 checker_is_content() { lacks WRONG "$VM_RUN/stamps"; }
 

@@ -59,6 +59,8 @@ guest_lacks() { guest_exec "$1" "grep -E -- '$2' $3; [ \$? = 1 ]"; }
 
 # at_most NUMBER BOUND: with fractions
 at_most() { awk -v is="$1" -v most="$2" 'BEGIN { exit is == "" || is > most }'; }
+# round_up: a filter for seconds, to the next tenth, so that no time passes a bound by rounding
+round_up() { awk '{ printf "%.1f", int(10 * $1 + 0.999) / 10 }'; }
 
 summary() {
   printf '%d passed, %d failed, %d skipped\n' "$VM_PASSED" "$VM_FAILED" "$VM_SKIPPED"

@@ -194,13 +194,13 @@ need() {
 # The longest time without a row since then: a stop in order lets the client write on at first.
 pg_gap_since() {
   awk -v since="$1" 'BEGIN { last = since } $1 > since { if ($1 - last > most) { most = $1 - last; end = $1 }; last = $1 }
-    END { printf "%.1f", end - since }' "$VM_RUN/rows"
+    END { print end - since }' "$VM_RUN/rows" | round_up
 }
 
 # pg_longest_gap FILE SINCE: the longest time without a row, until now, rounded up
 pg_longest_gap() {
   awk -v last="$2" -v now="$EPOCHREALTIME" '$1 > last { if ($1 - last > most) most = $1 - last; last = $1 }
-    END { printf "%.1f", int(10 * (now - last > most ? now - last : most) + 0.999) / 10 }' "$1"
+    END { print (now - last > most ? now - last : most) }' "$1" | round_up
 }
 # pg_one_connection FILE SINCE
 pg_one_connection() { awk -v since="$2" '$1 > since - 1 && !($3 in seen) { seen[$3]; n++ } END { exit n != 1 }' "$1"; }
@@ -225,7 +225,7 @@ pg_phase_times() {
     map(select(.node == $node)) | last | (.unix_ms / 1000 + $late - $since) as $zero |
     ([(.phases[] | {(.name): .ms}), (.resources[] | {(.name): .online_ms})] | add) as $at |
     [$at["missed", "quorum", "disk", "files", "starts", "address", "database"] |
-      if . then ($zero + . / 1000) * 10 | round / 10 | tostring else "-" end] | join(" ")' "$VM_RUN/history"
+      if . then ($zero + . / 1000) * 10 | ceil / 10 | tostring else "-" end] | join(" ")' "$VM_RUN/history"
   pg_gap_since "$2"
 }
 

@@ -79,7 +79,7 @@ both_beat_on() { first_beat writer "$1" && first_beat container "$1"; }
 has_said() { guest_exec "$1" "journalctl -o cat -u quorumd | grep -E -- '$2'"; }
 # started_at SERVICE NODE: by the guest's clock, which is this machine's
 started_at() { guest_exec "$2" "journalctl -o short-unix -u quorumd | grep -m 1 'group $1: started here'" | cut -d' ' -f1; }
-seconds_between() { awk -v from="$1" -v to="$2" 'BEGIN { printf "%.1f", to - from }'; }
+seconds_between() { awk -v from="$1" -v to="$2" 'BEGIN { print to - from }' | round_up; }
 is_in_time() { awk -v s="$1" -v most=$TAKEOVER_S 'BEGIN { exit !(s > 0 && s <= most) }'; }
 # The server is asked last: a line that is written between the two questions must not count.
 has_unwritten_data() {
