@@ -8,21 +8,27 @@ SERVER_PATHS=2 pg_model=disk_only pg_quorum_disk="device: ${SERVER_DISK/f722/f72
 
 status() { guest_exec "$1" "quorumctl status --json | cat" | gojq -r "$2" 2>/dev/null; }
 quorum_paths() { [ "$(status "$1" '[.paths[] | select(.state == "ready")] | length')" = "$2" ]; }
+holds() { [ "$(status "$1" .state)" = owner ]; }
 starts() { guest_exec "$1" "grep -c 'starting PostgreSQL' /tmp/quorumd.log"; }
 never_lost() { guest_lacks "$1" 'lease over|ownership lost' /tmp/quorumd.log && [ "$(starts "$1")" = 1 ]; }
 has_paths() { server_has_paths "$@" && quorum_paths "$@"; }
+# A unit attention delays the key of the spare path by one round.
+has_spare_path() { has_paths "$1" 2 && [ "$(status "$1" '[.paths[].key | strings] | length')" = 2 ]; }
 moves_to() { guest_exec "$1" "quorumctl group reset payroll; quorumctl group move payroll $1" >/dev/null; pg_runs_on "$1"; }
 
 pg_begin ""
 need "node1 has two paths to both disks" 60 has_paths node1 2
-check "it holds the quorum disk" [ "$(status node1 .state)" = owner ]
+# Each node waits a random time before it reserves a new disk, so either may have it.
+holds node1 || guest_exec node2 "quorumctl handover node1" >"$VM_RUN/handover" || die "no hand-over: $(cat "$VM_RUN/handover")"
+need "it holds the quorum disk" 30 holds node1
+need "with a key on both paths" 30 has_spare_path node1
 bad_before=$(status node1 .stats.rounds_bad)
 for number in 0 1; do
   portal $number node1 add
   need "path $number is lost" 90 server_has_paths node1 1
   need "the client goes on" 60 pg_rows_since "$EPOCHREALTIME"
   portal $number node1 del
-  need "it is back" 120 has_paths node1 2
+  need "it is back" 120 has_spare_path node1
 done
 note "$(status node1 '.stats | tojson')"
 check "the path that beat was cut" pg_said node1 "is ours on another nexus"
