@@ -5,6 +5,7 @@
 #
 #   pg_begin MORE                 boot everything, with more in the configuration; it runs on node1, and the client writes
 #   pg_under_systemd              before that: the nodes have systemd and a watchdog, and quorumd is a unit
+#   pg_give_quorum_disk NODE      with disk_only, either node may have it at first: each waits a random time to reserve it
 #   pg_find_owner [NODE]          $pg_owner is where the group is online, as another node than that one says
 #   pg_all_are_back               boot those that are off, and wait until the cluster is healthy
 #   pg_phases NODE SINCE          print what happened there when; pg_phase_times: the same as the numbers of PG_PHASES
@@ -148,6 +149,13 @@ pg_quorumd_again() { guest_exec "$1" "pkill -x quorumd; pidwait -x quorumd" >/de
 
 pg_is_up() { [ -n "${guest_pid[$1]:-}" ] && guest_alive "$1"; }
 pg_is_healthy() { guest_exec "$1" "quorumctl status" >/dev/null; }
+
+pg_holds() { guest_exec "$1" "quorumctl status --json | cat" | gojq -e '.state == "owner"' >/dev/null; }
+pg_give_quorum_disk() {
+  local said
+  pg_holds "$1" || said=$(guest_exec "$1" "quorumctl handover $1") || die "no hand-over: $said"
+  need "$1 holds the quorum disk" 30 pg_holds "$1"
+}
 
 pg_find_owner() {
   local name

@@ -225,6 +225,7 @@
 	X(UNREADABLE_TAKER, "G.19", "a group moves to a node whose system disk fails, too")                  \
 	X(UNREADABLE_RESET, "G.19", "a group is killed although only a reset could free it")                 \
 	X(EVICT_FOR_READER, "G.19", "a group leaves its node although no other one reads its disks")         \
+	X(EVICT_RESUMING, "G.19", "a group stays on a node while its resume hangs on the lost disks")        \
 	X(EVICT_HARMLESS, "G.19", "an evicted group starts elsewhere before it is harmless")                 \
 	X(PROBE_STEADY, "G.19", "the first answer of a disk counts as steady access")                        \
 	X(PROBE_FRESH, "G.19", "the prober's last report counts for ever")                                   \

@@ -23,6 +23,12 @@ bool qd_evict_is_decided(const struct qd_group_plan *l, uint32_t node)
 	return l->node == 0 && qd_set_has(l->may_run & l->lost, node) && qd_set_has(l->reads, l->target);
 }
 
+bool qd_evict_overrules_resume(const struct qd_groups *g, const struct qd_group_slot *s, uint64_t member)
+{
+	const uint64_t others = s->owners & g->lease.members & ~g->lease.paused & ~s->plan.banned;
+	return (s->plan.lost & member) != 0 && (others & s->plan.reads) != 0 && QD_RULE(EVICT_RESUMING);
+}
+
 bool qd_evict_is_due(const struct qd_group_slot *s)
 {
 	return s->to_evict && !s->evicted && s->access == QD_ACCESS_LOST && !s->mine && !s->ordered &&

@@ -163,6 +163,8 @@ void qd_evict_reported(struct qd_group_plan *l, uint64_t member, enum qd_disk_ac
 uint64_t qd_evict_filter(const struct qd_group_plan *l, uint64_t may);
 /* As leader: that node must not try an orderly stop. */
 bool qd_evict_is_decided(const struct qd_group_plan *l, uint32_t node);
+/* As leader: that member has lost the group's disks, and another one could run it. A resume there would hang. */
+bool qd_evict_overrules_resume(const struct qd_groups *g, const struct qd_group_slot *s, uint64_t member);
 /* As member: the runner must be ordered to evict the group. */
 bool qd_evict_is_due(const struct qd_group_slot *s);
 

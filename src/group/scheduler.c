@@ -64,9 +64,15 @@ void qd_scheduler_status(struct qd_groups_context *context, uint32_t from, const
 	/* The disks may be back by now. The answer to the next plan tells. */
 	if (from == context->g->node_id || !context->is_overtaken || !QD_RULE(GROUP_OVERTAKEN))
 		qd_evict_reported(plan, member, (enum qd_disk_access)entry->access);
+	struct qd_group_msg starting = *entry;
 	if (entry->why == QD_WHY_UNREPORTED) { /* it is suspended there, or being adopted */
 		plan->may_run |= member;
-		return;
+		if (!qd_group_is_active((enum qd_group_is)entry->is) ||
+		    !qd_evict_overrules_resume(context->g, slot, member))
+			return;
+		starting.is = QD_GROUP_IS_STARTING; /* it is decided on, and no group relies on it */
+		starting.why = QD_WHY_NONE;
+		entry = &starting;
 	}
 	const enum qd_group_is is = (enum qd_group_is)entry->is;
 	const bool active = qd_group_is_active(is);

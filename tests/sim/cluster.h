@@ -41,6 +41,7 @@ struct sim_cluster_options {
 	bool returns;	      /* before that death a node is away and comes back */
 	bool bad_cable;	      /* with one_death: it only loses a part of its packets */
 	bool lost_disks; /* with one_death: of its paths to the data disks instead, or the array pauses */
+	bool lost_array; /* with lost_disks: also of those to the quorum disk, which has the only vote */
 	bool sick_disk;	 /* with one_death: its system disk fails instead, or that of all */
 	bool one_death;	 /* nothing goes wrong but that, at healing */
 	bool permits;	 /* faults come in bursts, too */

@@ -9,7 +9,8 @@
  * lapses also to its own groups and those that yield to them.
  * --sick-disk: where its system disk fails or hangs, or that of all (system_disk.c).
  * --lost-disks: where it loses its paths to the data disks instead, or the array pauses for all and no group may be
- * touched. A group that has to yield to a lost one is exempt from D1, and one that has to wait for another from D2. */
+ * touched. A group that has to yield to a lost one is exempt from D1, and one that has to wait for another from D2.
+ * Some seeds have `disk_only`, and it loses the quorum disk, too. Then all leases may lapse, and D2 allows 2 T. */
 #include "group/forecast.h"
 #include "sim/sim.h"
 
@@ -56,7 +57,9 @@ void one_death_options(struct sim_options *o, struct qd_rand *r, const struct si
 	const uint32_t size =
 		request->bad_cable ? 3 + 2 * (uint32_t)qd_rand_below(r, 2) : sizes[qd_rand_below(r, 8)];
 	o->machines = o->nodes = request->nodes != 0 ? request->nodes : size;
-	const enum qd_model model = draw_model(r, o->nodes, request->one_shutdown);
+	o->c.lost_array = request->lost_disks && o->seed % 16 == 14;
+	const enum qd_model model =
+		o->c.lost_array ? QD_MODEL_DISK_ONLY : draw_model(r, o->nodes, request->one_shutdown);
 	const bool needs_both = o->nodes == 2 && model == QD_MODEL_NODE_MAJORITY;
 	o->c.votes = (struct qd_votes){
 		.model = model, .nodes = (1ull << o->nodes) - 1, .dynamic = o->c.votes.dynamic || needs_both};
@@ -69,7 +72,8 @@ void one_death_options(struct sim_options *o, struct qd_rand *r, const struct si
 	o->c.one_restart = request->one_restart;
 	/* Else the last node needs the disk, which its next start has only after C. */
 	o->c.votes.dynamic = o->c.votes.dynamic || (o->c.one_restart && o->c.has_disk);
-	o->c.returns = qd_rand_below(r, 2) == 0;
+	/* With `disk_only` the absence of a leader ends all leases, and the cluster may not be calm in time. */
+	o->c.returns = qd_rand_below(r, 2) == 0 && !o->c.lost_array;
 	for (uint32_t i = 0; i < o->nodes; i++) {
 		o->c.votes.weight[i] = 1;
 		o->ppm[i] = (int32_t)qd_rand_below(r, 1999) - 999;
@@ -184,13 +188,15 @@ static void lose_disks(struct sim *s, struct sim_machine *victim, bool *disturbe
 	const bool pause = s->o.seed % 2 == 1;
 	for (uint32_t g = 0; g < s->c.groups.count; g++) {
 		const bool stays = pause || !data_paths_has_disk(s, g) || !d->orphaned[g];
-		disturbed[g] = !stays || s->c.groups.online_t[g] == SIM_NEVER;
+		disturbed[g] = !stays || s->c.groups.online_t[g] == SIM_NEVER || s->o.c.lost_array;
 		d->orphaned[g] = !stays && s->c.groups.suspends[g];
 	}
 	if (pause)
 		pause_array(s);
 	else
 		data_paths_cut(s, victim, AFTERMATH_S * SIM_S);
+	for (uint32_t p = 0; p < s->o.paths && s->o.c.lost_array; p++)
+		victim->paths[p].out_down_until = victim->paths[p].in_down_until = s->t + AFTERMATH_S * SIM_S;
 }
 
 /* An operator has moved it, and it is not online at its target yet; or its stop only waits for another one. */
@@ -389,7 +395,7 @@ static void check_takeover(struct sim *s, uint32_t group)
 {
 	struct sim_death *d = &s->c.facts.death;
 	const uint64_t took = s->t - d->t;
-	if (took > (uint64_t)s->o.times.takeover.ns) {
+	if (took > (uint64_t)s->o.times.takeover.ns * (s->o.c.lost_array ? 2 : 1)) {
 		sim_fail(s, "D2: group %" PRIu32 " has not begun %" PRIu64 " ms after the death of node %u",
 			 group, took / SIM_MS, d->machine + 1);
 	} else if (has_begun(s, group)) {
@@ -457,7 +463,8 @@ void one_death_step(struct sim *s)
 		note_doom(s);
 	if (s->o.c.bad_cable)
 		note_lapse(s);
-	check_leases(s);
+	if (!s->o.c.lost_array)
+		check_leases(s);
 	if (s->o.c.one_restart)
 		check_votes(s);
 	for (uint32_t g = 0; g < c->count; g++) {

@@ -23,7 +23,8 @@ static void draw_rules(struct sim *s, uint32_t group)
 			.needs = i > 0 && sim_chance(s, 192) ? 1ull << sim_below(s, i) : 0,
 			.start_timeout = qd_span_ms(5000),
 			.stop_timeout = qd_span_ms(2000),
-			.check_timeout = qd_span_ms(1000),
+			/* A short one would hide a resume that hangs. */
+			.check_timeout = qd_span_ms(s->o.c.lost_array ? 30000 : 1000),
 			.looks_alive_interval = qd_span_ms(5000),
 			.is_alive_interval = qd_span_ms(20000),
 			.standby_interval = qd_span_ms(5000),

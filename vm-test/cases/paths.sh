@@ -8,7 +8,6 @@ SERVER_PATHS=2 pg_model=disk_only pg_quorum_disk="device: ${SERVER_DISK/f722/f72
 
 status() { guest_exec "$1" "quorumctl status --json | cat" | gojq -r "$2" 2>/dev/null; }
 quorum_paths() { [ "$(status "$1" '[.paths[] | select(.state == "ready")] | length')" = "$2" ]; }
-holds() { [ "$(status "$1" .state)" = owner ]; }
 starts() { guest_exec "$1" "grep -c 'starting PostgreSQL' /tmp/quorumd.log"; }
 never_lost() { guest_lacks "$1" 'lease over|ownership lost' /tmp/quorumd.log && [ "$(starts "$1")" = 1 ]; }
 has_paths() { server_has_paths "$@" && quorum_paths "$@"; }
@@ -18,9 +17,7 @@ moves_to() { guest_exec "$1" "quorumctl group reset payroll; quorumctl group mov
 
 pg_begin ""
 need "node1 has two paths to both disks" 60 has_paths node1 2
-# Each node waits a random time before it reserves a new disk, so either may have it.
-holds node1 || guest_exec node2 "quorumctl handover node1" >"$VM_RUN/handover" || die "no hand-over: $(cat "$VM_RUN/handover")"
-need "it holds the quorum disk" 30 holds node1
+pg_give_quorum_disk node1
 need "with a key on both paths" 30 has_spare_path node1
 bad_before=$(status node1 .stats.rounds_bad)
 for number in 0 1; do

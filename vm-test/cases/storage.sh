@@ -29,6 +29,7 @@ pg_begin "      letters:
         recover: behind_disk
 watchdog: required"
 for name in node1 node2; do need "$name has two paths to both data disks" 60 has_paths $name; done
+pg_give_quorum_disk node1
 check "both have one key" has_one_key node1
 check "node2 can write to neither" is_fenced node2
 check "node1 writes to the second one" guest_exec node1 "echo first >/srv/letters/one && sync /srv/letters/one /srv/letters"
@@ -42,7 +43,10 @@ need "the group is online" 60 pg_runs_on node2
 need "node1 has cleaned up" 90 pg_is_gone_from node1
 check "it was not reset" pg_is_up node1
 pg_phases node2 "$cut"
-note "${PG_PHASES[*]}: $(pg_phase_times node2 "$cut" | xargs)"
+mapfile -t times < <(pg_phase_times node2 "$cut" | xargs -n 1)
+note "${PG_PHASES[*]}: ${times[*]}"
+# The only vote is lost, too, so a new membership comes first.
+check "it begins after ${times[4]} s, at most 20" awk -v s="${times[4]}" 'BEGIN { exit !(s + 0 > 0 && s <= 20) }'
 check "both data disks have one key" has_one_key node2
 check "it is another one" [ "$(keys node2 "$second")" != "$before" ]
 check "what was written to the second one is there" guest_exec node2 "grep first /srv/letters/one"
