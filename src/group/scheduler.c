@@ -54,26 +54,11 @@ static void note_answer(struct qd_groups_context *context, struct qd_group_plan 
 		context->g->round_at = context->now; /* it has not heard the reason yet */
 }
 
-void qd_scheduler_status(struct qd_groups_context *context, uint32_t from, const struct qd_group_msg *entry)
+static void note_report(struct qd_groups_context *context, struct qd_group_slot *slot, uint32_t from,
+			const struct qd_group_msg *entry)
 {
-	struct qd_group_slot *slot = qd_groups_find(context->g, entry->group);
-	const uint64_t member = qd_set_of(from);
-	if (slot == NULL || entry->is >= QD_GROUP_IS_COUNT || entry->why >= QD_WHY_COUNT)
-		return;
 	struct qd_group_plan *plan = &slot->plan;
-	/* The disks may be back by now. The answer to the next plan tells. */
-	if (from == context->g->node_id || !context->is_overtaken || !QD_RULE(GROUP_OVERTAKEN))
-		qd_evict_reported(plan, member, (enum qd_disk_access)entry->access);
-	struct qd_group_msg starting = *entry;
-	if (entry->why == QD_WHY_UNREPORTED) { /* it is suspended there, or being adopted */
-		plan->may_run |= member;
-		if (!qd_group_is_active((enum qd_group_is)entry->is) ||
-		    !qd_evict_overrules_resume(context->g, slot, member))
-			return;
-		starting.is = QD_GROUP_IS_STARTING; /* it is decided on, and no group relies on it */
-		starting.why = QD_WHY_NONE;
-		entry = &starting;
-	}
+	const uint64_t member = qd_set_of(from);
 	const enum qd_group_is is = (enum qd_group_is)entry->is;
 	const bool active = qd_group_is_active(is);
 	const bool online = is == QD_GROUP_IS_ONLINE || is == QD_GROUP_IS_PARTIAL;
@@ -127,6 +112,30 @@ void qd_scheduler_status(struct qd_groups_context *context, uint32_t from, const
 	/* By this the member tells an order to go on from a new start, until it has taken it. */
 	if (from == plan->node && (heard || !qd_group_awaits_order((enum qd_group_is)slot->shown.is)))
 		slot->shown.is = entry->is;
+}
+
+void qd_scheduler_status(struct qd_groups_context *context, uint32_t from, const struct qd_group_msg *entry)
+{
+	struct qd_group_slot *slot = qd_groups_find(context->g, entry->group);
+	const uint64_t member = qd_set_of(from);
+	if (slot == NULL || entry->is >= QD_GROUP_IS_COUNT || entry->why >= QD_WHY_COUNT)
+		return;
+	struct qd_group_plan *plan = &slot->plan;
+	/* The disks may be back by now. The answer to the next plan tells. */
+	if (from == context->g->node_id || !context->is_overtaken || !QD_RULE(GROUP_OVERTAKEN))
+		qd_evict_reported(plan, member, (enum qd_disk_access)entry->access);
+	if (entry->why != QD_WHY_UNREPORTED) {
+		note_report(context, slot, from, entry);
+		return;
+	}
+	plan->may_run |= member; /* it is suspended there, or being adopted */
+	if (qd_group_is_active((enum qd_group_is)entry->is) &&
+	    qd_evict_overrules_resume(context->g, slot, member)) {
+		struct qd_group_msg starting = *entry;
+		starting.is = QD_GROUP_IS_STARTING; /* it is decided on, and no group relies on it */
+		starting.why = QD_WHY_NONE;
+		note_report(context, slot, from, &starting);
+	}
 }
 
 /* ------------------------------------------------ decisions */
