@@ -215,6 +215,7 @@ static bool is_hasty(const struct sim *s)
 
 static struct sim_machine *next_alive(struct sim *s, uint32_t machine)
 {
+	qd_assert(s->o.machines != 0);
 	const uint32_t step = s->o.seed % 2 == 0 ? 1 : s->o.machines - 1;
 	do
 		machine = (machine + step) % s->o.machines;
